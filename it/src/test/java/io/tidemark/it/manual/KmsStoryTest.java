@@ -15,7 +15,6 @@ import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -39,7 +38,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class KmsStoryTest {
     private static final String PAGE = "docs/start/pg_tde-with-a-kms.md";
-    private static final Pattern SHEET_COMMAND = Pattern.compile("(?m)^  tidemark restore (.*\\\\\n)+.*");
+
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     private final TestEnvironment environment;
@@ -82,6 +81,47 @@ final class KmsStoryTest {
         }
     }
 
+    @Test
+    void hostAndKms_areLost_andThenTheNextHost(S3Servers servers) throws Exception {
+        try (PyKmip kms = PyKmip.startedIn(environment.scratch().readable(environment.nextName()));
+                LostHost lost = new LostHost(this::programs, cluster.directory(), host)) {
+            PostgresServer server = newHost(kms, servers.minio());
+            follow("2. Encrypt");
+            lost.writeSecret();
+            List<String> commands = commands("3. Set up");
+            String sheet = must(commands.get(0) + lost.protection());
+            commands.stream().skip(1).forEach(this::must);
+            assertThat(sheet).contains("PostgreSQL 17 with pg_tde, in " + server.dataDirectory());
+            try (Connection session = connect()) {
+                ledger.create(session);
+            }
+            write();
+            kms.kill();
+
+            for (String next : List.of("second", "third")) {
+                cluster.destroy(server);
+                cluster.killDaemons();
+                must("rm -r " + host + "/*");
+                variables.put("PGDATA", cluster.newDirectory(next).toString());
+                server = cluster.serverOn(next);
+                port = ChildServer.freePort();
+                assertThat(must(LostHost.restores(sheet)
+                                .get(0)
+                                .replaceFirst("restore .*", "info --config /dev/null --settings \\\\")
+                                .replace("/PATH/", safe + "/")))
+                        .contains("PostgreSQL 17 with pg_tde", "cluster.main.receive.in-daemon: true");
+                assertThat(ended(5, takeOver(sheet))).contains("--create-principal-key");
+                must(takeOver(sheet) + LostHost.withoutKms(sheet).replace("/PATH/", host + "/"));
+                lost.adopt(sheet, "$PGDATA");
+                try (Connection session = connect()) {
+                    assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+                }
+                lost.requireProtection();
+                write();
+            }
+        }
+    }
+
     private void live(KmsProcess kms, S3Server minio) throws Exception {
         PostgresServer server = newHost(kms, minio);
         follow("2. Encrypt");
@@ -110,7 +150,7 @@ final class KmsStoryTest {
         cluster.destroy(server);
         cluster.killDaemons();
         ScratchDirectory.delete(host);
-        goOnWith(sheet, minio);
+        goOnWith(sheet);
     }
 
     /** Starts a server that knows neither pg_tde nor Tidemark, and gives its host the files of the page's first step. */
@@ -223,31 +263,22 @@ final class KmsStoryTest {
     }
 
     /** The new host has only the sheet, the recovery key and the bucket's credentials. */
-    private void goOnWith(String sheet, S3Server minio) throws Exception {
+    private void goOnWith(String sheet) throws Exception {
         Path etc = cluster.newDirectory("new-host");
         variables.put("TIDEMARK_CONFIG", etc.resolve("tidemark.yaml").toString());
         variables.put("TIDEMARK_KEYS__MEMORY", etc.resolve("state").toString());
         variables.put("PGDATA", cluster.newDirectory("new").toString());
         port = ChildServer.freePort();
         cluster.serverOn("new");
-        List<String> commands = SHEET_COMMAND
-                .matcher(sheet)
-                .results()
-                .map(command -> command.group()
-                                .replace("/PATH/DATA", "$PGDATA")
-                                .replace("/PATH/keyring", etc + "/keyring")
-                                .replace("/PATH/", safe + "/")
-                        + " --port " + port)
-                .toList();
-        assertThat(commands).hasSize(2);
-        assertThat(ended(5, commands.get(0))).contains("--create-principal-key");
-        must(commands.get(1));
+        String takeOver = takeOver(sheet);
+        assertThat(ended(5, takeOver)).contains("--create-principal-key");
+        must(takeOver + LostHost.withoutKms(sheet).replace("/PATH/", etc + "/"));
         try (Connection session = connect()) {
             assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
             ledger.write(session, 5);
         }
 
-        archiveAgain(sheet, minio, etc);
+        must("tidemark setup --adopt --yes --data-directory $PGDATA --leave-out cluster.main.backup.schedule");
         write();
         must("tidemark backup --checkpoint fast");
         write();
@@ -257,40 +288,11 @@ final class KmsStoryTest {
                 .isEqualTo(ledger.last().state());
     }
 
-    /** Does what docs/recover/disaster-recovery.md says under "When the server runs again". */
-    private void archiveAgain(String sheet, S3Server minio, Path etc) {
-        String configuration = """
-                cluster:
-                  main: { root: "%1$s", data-directory: %2$s, connection: "host=%3$s port=%4$d user=postgres dbname=postgres" }
-                repository:
-                  s3: { s3: { bucket: %5$s, prefix: %6$s, endpoint: "%7$s", access-key: "file:%8$s/id", secret-key: "file:%8$s/secret" } }
-                keys:
-                  memory: %8$s/state
-                  provider:
-                    box: { file: %8$s/box.key }
-                  recipients:
-                    - { provider: box }
-                    - { recovery: %8$s/recovery.key.pub }
-                """.formatted(
-                        onSheet("root", sheet),
-                        variables.get("PGDATA"),
-                        variables.get("PGHOST"),
-                        port,
-                        onSheet("bucket", sheet),
-                        onSheet("prefix", sheet),
-                        minio.endpoint(),
-                        etc);
-        cluster.newFile("new-host/tidemark.yaml", configuration.getBytes(StandardCharsets.UTF_8));
-        must("umask 077; cd " + etc
-                + "; head -c 32 /dev/urandom > box.key; printf %s $AWS_ACCESS_KEY_ID > id; printf %s $AWS_SECRET_ACCESS_KEY > secret;"
-                + " openssl pkey -in " + safe + "/recovery.key -pubout > recovery.key.pub");
-        must("tidemark keys rotate --set keys.recovery-key=" + safe + "/recovery.key");
-        must("tidemark setup --yes");
-        must("pg_ctl restart -l $PGDATA/server.log");
-    }
-
-    private static String onSheet(String setting, String sheet) {
-        return found("(?<=\\." + setting + "=)\\S+", sheet).get(0);
+    private String takeOver(String sheet) {
+        return LostHost.restores(sheet)
+                        .get(1)
+                        .replaceFirst("--to \\S+", "--to \\$PGDATA")
+                        .replace("/PATH/", safe + "/") + " --yes --port " + port;
     }
 
     private static List<String> found(String pattern, String text) {

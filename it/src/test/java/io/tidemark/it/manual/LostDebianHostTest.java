@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A cluster of Debian's own tools loses its data directory and its directory in {@code /etc}. */
+/** A cluster of Debian's own tools loses its host twice: the data directory, and all that PostgreSQL and Tidemark have in {@code /etc}. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class LostDebianHostTest {
     private static final String SETTINGS =
@@ -24,13 +24,14 @@ final class LostDebianHostTest {
     private Path root;
 
     @Test
-    void stepsOfTheSheet_bringBackSettingsLoginsAndArchiving(TestEnvironment environment) throws IOException {
+    void sheetOfTheFirstDay_bringsBackRowsSettingsLoginsAndProtection(TestEnvironment environment) throws IOException {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/pg_createcluster")),
                 "needs: pg_createcluster, of Debian's package postgresql");
         root = environment.scratch().given(environment.nextName());
         programs = environment
                 .programs()
+                .with(environment.warmJava())
                 .with(Map.of(
                         "PATH",
                         environment.product().launcher().getParent() + ":/usr/bin:/bin",
@@ -45,39 +46,57 @@ final class LostDebianHostTest {
                         "PG_CLUSTER_CONF_ROOT",
                         root + "/etc",
                         "TIDEMARK_CONFIG",
-                        root + "/tidemark.yaml"));
+                        root + "/host/tidemark.yaml",
+                        "TIDEMARK_KEYS__MEMORY",
+                        root + "/host/state",
+                        "TIDEMARK_DAEMON__START",
+                        "never"));
         String version = sh("ls /usr/lib/postgresql/*/bin/postgres | cut -d/ -f5 | sort -n | tail -1")
                 .strip();
         String cluster = version + " main";
         String data = root + "/lib/" + version + "/main";
         String etc = root + "/etc/" + version + "/main";
-        try {
-            create(cluster, data, etc, environment.product().launcher());
+        try (LostHost host = new LostHost(() -> programs, root, root.resolve("host"))) {
+            String sheet = create(cluster, data, etc, host);
             String settings = sh("psql -XAt -c \"" + SETTINGS + "\"");
-            assertThat(sh("tidemark backup 2>&1")).doesNotContain("not included");
+            assertThat(sheet).containsPattern("(?m)^backup ").doesNotContain("not included");
             sh("psql -X -c 'INSERT INTO t VALUES (2)'");
             archive();
             sh("tidemark rehearse --scratch . --amcheck off --sql 'SELECT count(*) >= 0 FROM pg_stat_statements'");
+            assertThat(sheet).contains("PostgreSQL " + version + " without pg_tde, in " + data);
+            String takeOver = LostHost.restores(sheet).get(1).replace("/PATH/", root + "/safe/");
+            assertThat(host.ended(8, takeOver.replace(data, root + "/other") + " --yes --port 53098"))
+                    .contains("a primary of this cluster runs on this host");
 
-            // Debian's own directory for logs is closed to the user of this test.
-            sh("pg_ctlcluster %s stop && rm -r lib etc/* && mkdir -p %s lib/%s && ln -s $HOME/server.log %2$s/log"
-                    .formatted(cluster, etc, version));
-            String said = sh("tidemark restore --to " + data + " --same-cluster --with-config --start");
+            for (int rows = 3; rows <= 4; rows++) {
+                // Debian's own directory for logs is closed to the user of this test.
+                sh(
+                        "pg_ctlcluster %s stop && rm -r lib etc/* host/* && mkdir -p %s lib/%s && ln -s $HOME/server.log %2$s/log"
+                                .formatted(cluster, etc, version));
+                assertThat(host.ended(2, takeOver)).contains("IT MAY STILL BE RUNNING", "asks first");
+                assertThat(Path.of(data)).doesNotExist();
+                if (rows == 4) {
+                    // This leaves what a kill before the start of the server leaves.
+                    host.must(takeOver.replace("--take-over", "--same-cluster --with-config"));
+                }
+                assertThat(host.must(takeOver + " --yes"))
+                        .contains("its output goes to " + etc + "/log", "tidemark setup --adopt")
+                        .doesNotContain("ALTER SYSTEM RESET max_connections");
+                host.adopt(sheet, data);
 
-            assertThat(said)
-                    .contains("its output goes to " + etc + "/log")
-                    .doesNotContain("ALTER SYSTEM RESET max_connections");
-            assertThat(sh("pg_lsclusters")).contains("online", data);
-            assertThat(sh("psql -XAt -c \"" + SETTINGS + "\"")).isEqualTo(settings);
-            assertThat(
-                            sh(
-                                    "PGPASSWORD=right psql -XAt -U app -c 'INSERT INTO t VALUES (3)' -c 'SELECT count(*) FROM t'"))
-                    .contains("3\n");
-            sh("! PGPASSWORD=wrong psql -X -U app -c SELECT");
-            archive();
+                assertThat(sh("pg_lsclusters")).contains("online", data);
+                assertThat(sh("psql -XAt -c \"" + SETTINGS + "\"")).isEqualTo(settings);
+                assertThat(
+                                sh(
+                                        "PGPASSWORD=right psql -XAt -U app -c 'INSERT INTO t VALUES (3)' -c 'SELECT count(*) FROM t'"))
+                        .contains(rows + "\n");
+                sh("! PGPASSWORD=wrong psql -X -U app -c SELECT");
+                host.requireProtection();
+                archive();
+            }
 
             sh("pg_ctlcluster " + cluster + " stop && tidemark restore --in-place --start");
-            assertThat(sh("psql -XAt -c 'SELECT count(*) FROM t'")).isEqualTo("3\n");
+            assertThat(sh("psql -XAt -c 'SELECT count(*) FROM t'")).isEqualTo("4\n");
             assertThat(Path.of(data, "postgresql.auto.conf")).content().doesNotContain("max_connections");
         } finally {
             programs.run(
@@ -87,30 +106,26 @@ final class LostDebianHostTest {
         }
     }
 
-    private void create(String cluster, String data, String etc, Path launcher) {
+    /** Returns the recovery sheet. */
+    private String create(String cluster, String data, String etc, LostHost host) {
         sh("""
-                mkdir etc repository && (umask 077 && head -c 32 /dev/urandom > box.key)
+                mkdir etc host safe
                 pg_createcluster %1$s -d %2$s -s $HOME -l $HOME/server.log -p 53099 -- -k -N
-                cat > tidemark.yaml <<END
-                cluster: { main: { data-directory: %2$s, connection: "host=$HOME port=53099 dbname=postgres user=$(id -un)" } }
-                repository: { local: { directory: $HOME/repository } }
-                keys: { memory: $HOME/state, provider: { box: { file: $HOME/box.key } }, recipients: [ { provider: box } ] }
-                daemon: { start: never }
-                backup: { checkpoint: fast }
-                END
                 cat > %3$s/conf.d/site.conf <<END
                 listen_addresses = ''
                 ssl = off
                 max_connections = 150
                 shared_preload_libraries = 'pg_stat_statements'
                 archive_mode = on
-                archive_command = '%4$s --config $HOME/tidemark.yaml archive-push %%p'
                 END
                 sed -i '1i local all app scram-sha-256' %3$s/pg_hba.conf
-                tidemark init --without-recovery-key
                 pg_ctlcluster %1$s start
                 psql -X -c "CREATE EXTENSION pg_stat_statements; CREATE ROLE app LOGIN PASSWORD 'right'; CREATE TABLE t AS SELECT 1 AS n; GRANT ALL ON t TO app"
-                """.formatted(cluster, data, etc, launcher));
+                """.formatted(cluster, data, etc));
+        host.writeSecret();
+        return host.must(
+                "tidemark setup --repository $HOME/repository --recovery-key $HOME/safe --yes --data-directory " + data
+                        + " --set keys.memory=$HOME/host/state --set daemon.start=never" + host.protection());
     }
 
     private void archive() {

@@ -41,7 +41,7 @@ final class ManualTest {
             "docs/recover/restore.md: Over a stopped cluster",
             "docs/recover/restore.md: Single databases",
             "docs/recover/copies.md: When",
-            "docs/recover/disaster-recovery.md");
+            "docs/recover/disaster-recovery.md: Step by step");
 
     /** Sections that are the same for both layouts. They are tested with only one of them, to save time. */
     private static final List<String> ONCE = List.of(
@@ -52,8 +52,7 @@ final class ManualTest {
             "docs/operate/expiry.md",
             "docs/recover/restore.md: Over a stopped cluster",
             "docs/recover/restore.md: Single databases",
-            "docs/recover/copies.md: When",
-            "docs/recover/disaster-recovery.md: When the server runs again");
+            "docs/recover/copies.md: When");
 
     private static final String ACCIDENT = "2026-11-27 02:59:00+01:00";
     private static final Pattern ROOT = Pattern.compile("\\broot: ([0-9a-f]{32})\\b");
@@ -156,13 +155,6 @@ final class ManualTest {
         } else if (command.startsWith("tidemark restore --to /srv/copy")) {
             dropOrders(host);
             archiveEverything(host);
-        } else if (command.startsWith("cp /run/safe/recovery.key.pub")) {
-            // The page links to the step that makes a repository key.
-            host.run(ManualPages.code("docs/start/archive.md").stream()
-                    .map(Code::text)
-                    .filter(text -> text.contains("> /etc/tidemark/box.key"))
-                    .findFirst()
-                    .orElseThrow());
         } else if (command.startsWith("tidemark restore --to /srv/some")) {
             moment = now(host);
             host.ask("archive", "CREATE TABLE later AS SELECT 1");
@@ -203,6 +195,12 @@ final class ManualTest {
                 assertThat(host.ask("shop", "SHOW archive_mode")).isEqualTo("on");
                 archiveEverything(host);
             }
+        } else if (command.startsWith("tidemark setup --adopt")
+                && host.ask("shop", "SHOW archive_mode").equals("on")) {
+            archiveEverything(host);
+        } else if (command.startsWith("tidemark setup --adopt")) {
+            // Debian's configuration has not come back, so archiving needs a restart.
+            assertThat(outcome.output()).contains("restart", "tidemark setup --adopt");
         } else if (command.contains("DROP DATABASE archive")) {
             assertThat(host.run("psql -p 5434 -XAtc 'SELECT count(*) FROM orders' shop")
                             .output()

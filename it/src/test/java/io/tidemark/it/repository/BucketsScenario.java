@@ -107,8 +107,9 @@ abstract class BucketsScenario {
     @Test
     @Order(4)
     void newMachine_withRecoveryKeyRootAndBucket_restoresTheCluster() throws Exception {
-        String page =
-                Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/recover/disaster-recovery.md"));
+        String page = Files.readString(
+                        Path.of(System.getProperty("tidemark.root"), "docs/recover/disaster-recovery.md"))
+                .split("## Step by step", 2)[1];
         String data = cluster.newDirectory("new-machine").toString();
         Map<String, String> places = Map.of(
                 "3f0c5a1be2d84c6f9a7b1d2e3c4f5a6b", cluster.root(),

@@ -123,12 +123,13 @@ final class CreatedPrincipalKeyTest {
         String sheet = cluster.must("init").said();
         backUpAndLoseTheKeys();
         Files.delete(directory.resolve("box.key"));
-        Matcher command = Pattern.compile("(?s)If pg_tde .*?  tidemark (restore .*?recovery.key)\n")
+        Matcher command = Pattern.compile(
+                        "(?s)  tidemark (restore .*?recovery.key)\n.*If pg_tde.*(  --principal-key .*?/PATH/keyring)\n")
                 .matcher(sheet);
         assertThat(command.find()).as(sheet).isTrue();
 
         // No server starts on recorded files.
-        String words = command.group(1)
+        String words = (command.group(1) + command.group(2))
                 .replace("--start", "--set keys.memory=/PATH/state")
                 .replace("/PATH/DATA", copy.toString())
                 .replace("/PATH/keyring", ring.toString())

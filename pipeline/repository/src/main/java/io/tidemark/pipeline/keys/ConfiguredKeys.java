@@ -1,9 +1,12 @@
 package io.tidemark.pipeline.keys;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.RecipientKind;
+import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyCacheSettings;
@@ -11,6 +14,8 @@ import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.config.RecipientSettings;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
@@ -19,6 +24,7 @@ import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -27,6 +33,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -100,7 +107,25 @@ public final class ConfiguredKeys {
     public record WantedKey(
             KeyProvider provider,
             KeyReference key,
-            @Nullable KeyWrapper wrapper) {}
+            @Nullable KeyWrapper wrapper) {
+        private static final byte[] NO_SECRET = "tidemark check".getBytes(StandardCharsets.US_ASCII);
+
+        /** Tries a key that never leaves its server: the server encrypts a text that is not secret, and decrypts it again. */
+        public void tryAtServer() {
+            KeyWrapper server = requireNonNull(wrapper);
+            try (SecretBytes secret = SecretBytes.copyOf(NO_SECRET);
+                    SecretBytes opened = await(server.wrap(key, secret, NO_SECRET)
+                            .flatMap(wrapped ->
+                                    server.unwrap(KeyReference.of(wrapped.key()), wrapped.bytes(), NO_SECRET)))) {
+                if (!opened.matches(secret)) {
+                    throw new KeysFailed(
+                            "provider \"" + provider.name() + "\": " + key.described()
+                                    + " does not decrypt to what was encrypted",
+                            "the server is broken: do not encrypt under its keys");
+                }
+            }
+        }
+    }
 
     private static @Nullable KeyWrapper wrapper(KeySource source, RecipientSettings.OfProvider recipient) {
         return recipient.how() == RecipientSettings.OfProvider.How.ENCRYPT ? source.wrapper() : null;
@@ -109,6 +134,29 @@ public final class ConfiguredKeys {
     /** Returns the recipients for a new generation of the keyset. Reads the files of public keys. */
     public List<RecipientChoice> recipients() {
         return settings.recipients().stream().map(this::recipient).toList();
+    }
+
+    /** Returns the public recovery keys among the recipients. Leaves out one whose file cannot be read, which {@code check} reports. */
+    public List<RecoveryPublicKey> publicRecoveryKeys() {
+        List<RecoveryPublicKey> keys = new ArrayList<>();
+        for (RecipientSettings recipient : settings.recipients()) {
+            if (recipient instanceof RecipientSettings.Recovery recovery) {
+                awaitOptional(RecoveryKeyFile.publicKey(recovery.publicKey(), files)
+                                .onErrorComplete(TidemarkException.class))
+                        .ifPresent(keys::add);
+            }
+        }
+        return keys;
+    }
+
+    /** Returns the public half of {@code keys.recovery-key}; empty without that setting. */
+    public Optional<RecoveryPublicKey> publicHalfOfRecoveryKey() {
+        return Optional.ofNullable(settings.recoveryKey()).map(file -> {
+            try (RecoveryPrivateKey key =
+                    await(RecoveryKeyFile.privateKey(file, settings.recoveryPassphrase(), environment, files))) {
+                return key.publicKey();
+            }
+        });
     }
 
     /**

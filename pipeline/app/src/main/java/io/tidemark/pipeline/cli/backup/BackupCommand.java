@@ -111,6 +111,15 @@ public final class BackupCommand implements Verb {
     @Option(names = "--dry-run", description = "Show what would be backed up, and write nothing.")
     boolean dryRun;
 
+    private BackupOperation.Afterwards afterwards = BackupOperation.Afterwards.EXPIRE;
+
+    /** Returns a command with the usual options, after whose backup nothing expires. */
+    public static BackupCommand keepingAll() {
+        BackupCommand command = new BackupCommand();
+        command.afterwards = BackupOperation.Afterwards.KEEP_ALL;
+        return command;
+    }
+
     @Override
     public String whatIsLeft() {
         return ": there is no new backup. What was stored stays in the repositories, and the next `tidemark backup` continues with it";
@@ -132,7 +141,8 @@ public final class BackupCommand implements Verb {
                             full ? BackupKind.FULL : BackupKind.INCREMENTAL,
                             null,
                             force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED,
-                            note == null ? "" : note));
+                            note == null ? "" : note,
+                            afterwards));
             OnlineBackup.Request request = asked(context.configuration().backup());
             List<String> names = opened.all().stream().map(Repository::name).toList();
             if (!dryRun) {

@@ -1,16 +1,21 @@
 package io.tidemark.pipeline.cli.info;
 
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.keys.KeysAuditText;
 import io.tidemark.pipeline.cli.text.AsOfOption;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
+import io.tidemark.pipeline.engine.operation.report.NewestSettings;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import java.io.PrintStream;
@@ -49,6 +54,12 @@ public final class InfoCommand implements Verb {
                     "Also show keyset, systems, timelines and segments. They are always shown if the repository has a fault.")
     boolean verbose;
 
+    @Option(
+            names = "--settings",
+            description =
+                    "Show what a new host needs: the version of PostgreSQL, the data directory, and Tidemark's settings, as the newest backup has saved them.")
+    boolean settings;
+
     @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
@@ -57,6 +68,10 @@ public final class InfoCommand implements Verb {
         InfoOperation operation = new InfoOperation(
                 context, context.cluster(), context.configuration().repositories(asOf.apply(context, chosen)));
         PrintStream out = json ? context.console().out() : context.console().text();
+        if (settings) {
+            showSettings(context);
+            return ExitCode.DONE;
+        }
         if (label != null) {
             if (!BackupLabel.isValid(label)) {
                 throw new UsageError(
@@ -86,6 +101,22 @@ public final class InfoCommand implements Verb {
             }
         }
         return exitCode(answers);
+    }
+
+    private void showSettings(CommandContext context) {
+        if (label != null) {
+            throw new UsageError("--settings shows those of the newest backup", "leave out the label");
+        }
+        RepositorySettings first = context.configuration().repositories(chosen).get(0);
+        try (Repository repository = await(context.open(context.cluster(), first))) {
+            SettingsText text = SettingsText.of(
+                    NewestSettings.in(repository), context.cluster().name());
+            if (json) {
+                context.console().out().println(Json.of(text));
+            } else {
+                text.lines().forEach(context.console().verbatim().text()::println);
+            }
+        }
     }
 
     /** Returns the exit code of the first repository that could not be read. */

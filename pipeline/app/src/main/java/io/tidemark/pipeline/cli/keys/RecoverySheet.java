@@ -10,10 +10,14 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.TdeSettings;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.init.InitReport;
+import io.tidemark.pipeline.tde.TdeFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +45,12 @@ public final class RecoverySheet {
         lines.add("cluster       " + report.cluster());
         lines.add("uuid          " + report.uuid());
         lines.add("root          " + report.root());
+        Path data = configuration.configuration().cluster(report.cluster()).dataDirectory();
+        if (data != null && DataDirectorySystem.read(data).isPresent()) {
+            lines.add("server        PostgreSQL " + DataDirectorySystem.postgres(data)
+                    + (Files.isDirectory(data.resolve(TdeFiles.DIRECTORY)) ? " with" : " without") + " pg_tde, in "
+                    + Printable.of(data.toString()));
+        }
         lines.add("keyset        generation " + report.generation() + ", made " + UtcTime.format(report.created()));
         for (InitReport.Made made : report.repositories()) {
             lines.add("repository    " + made.name() + "  " + Printable.of(made.location()) + "  ("
@@ -91,12 +101,28 @@ public final class RecoverySheet {
             InitReport report, String repository, RepositoryPlace place, EffectiveConfiguration configuration) {
         List<String> settings = new ArrayList<>(List.of("cluster." + report.cluster() + ".root=" + report.root()));
         settings.addAll(settingsOf(repository, configuration));
-        List<String> lines = new ArrayList<>(
-                List.of("To restore on a new host, install Tidemark and PostgreSQL. Then, as PostgreSQL's user:"));
+        settings.addAll(ciphers(configuration));
+        Path data = configuration.configuration().cluster(report.cluster()).dataDirectory();
+        List<String> lines = new ArrayList<>(List.of(
+                "On a new host, install Tidemark and PostgreSQL. Then, as PostgreSQL's user:",
+                "",
+                "A DRILL makes a copy, which leaves production and the repository alone."));
         if (place instanceof RepositoryPlace.Bucket) {
             lines.add("  export AWS_ACCESS_KEY_ID=ID AWS_SECRET_ACCESS_KEY=SECRET");
         }
-        lines.addAll(command(settings, ciphers(configuration)));
+        lines.addAll(command("--to /PATH/DATA --start", settings));
+        lines.add("");
+        lines.add("THE REAL CASE replaces the lost host"
+                + (place instanceof RepositoryPlace.Bucket ? ", after the same export" : "")
+                + ". The second command protects the new one.");
+        lines.add("On Debian, first remove the package's empty cluster: pg_dropcluster --stop VERSION main");
+        lines.addAll(command(
+                "--to " + (data == null ? "/PATH/DATA" : Printable.of(ShellWord.of(data.toString()))) + " --take-over",
+                settings));
+        lines.add("  tidemark setup --adopt --cluster " + report.cluster());
+        lines.add("");
+        lines.add("This sheet may be old. To ask the repository for today's version and data directory,");
+        lines.add("replace the first line of a restore by: tidemark info --config /dev/null --settings \\");
         lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
         ProxySettings proxy = configuration.configuration().proxy();
         if (proxy != null) {
@@ -113,48 +139,35 @@ public final class RecoverySheet {
                 lines.add("/PATH/known_hosts must have that server's key; ssh adds it at the first login.");
             }
         }
-
-        lines.add("");
-        lines.add(
-                "If pg_tde encrypts the cluster, that command needs pg_tde's key server or key ring. If these are lost,");
-        lines.add(
-                "use this one. It creates a new principal key in /PATH/keyring, outside of /PATH/DATA. Back that file up.");
-        lines.addAll(command(settings, newPrincipalKey(report, configuration)));
-        lines.add("");
-        lines.add(
-                "Both make a copy. To replace the lost host instead, add --same-cluster --with-config, and give --to the");
-        lines.add("old data directory. On Debian, first remove the empty cluster: pg_dropcluster --stop VERSION main");
-        lines.add("docs/recover/disaster-recovery.md says how the server then archives again.");
+        lines.add("If pg_tde's key server or key ring is lost too, add these options to the restore. They create");
+        lines.add("a new principal key in /PATH/keyring, outside of the data directory. Back that file up.");
+        lines.add("  " + newPrincipalKey(report, configuration) + " \\");
+        lines.add("    --set keys.provider.keyring.file=/PATH/keyring");
         return lines;
     }
 
-    /** @param more lines with further options */
-    private static List<String> command(List<String> settings, List<String> more) {
-        List<String> lines =
-                new ArrayList<>(List.of("  tidemark restore --config /dev/null --to /PATH/DATA --start \\"));
-        more.forEach(options -> lines.add("    " + options + " \\"));
+    private static List<String> command(String options, List<String> settings) {
+        List<String> lines = new ArrayList<>(List.of("  tidemark restore --config /dev/null " + options + " \\"));
         settings.forEach(setting -> lines.add("    --set " + Printable.of(ShellWord.of(setting)) + " \\"));
         lines.add("    --set keys.recovery-key=/PATH/recovery.key");
         return lines;
     }
 
-    /** Returns the options without which the key server of pg_tde does not answer. */
+    /** Returns the settings without which the key server of pg_tde does not answer. */
     private static List<String> ciphers(EffectiveConfiguration configuration) {
         return configuration.lines().stream()
                 .filter(line ->
                         line.key().startsWith("keys.tde.") && !line.origin().equals("default"))
-                .map(line -> "--set " + ShellWord.of(line.key() + "=" + line.value()))
+                .map(line -> line.key() + "=" + line.value())
                 .toList();
     }
 
-    private static List<String> newPrincipalKey(InitReport report, EffectiveConfiguration configuration) {
+    private static String newPrincipalKey(InitReport report, EffectiveConfiguration configuration) {
         // If the repository does not keep pg_tde's internal keys, they are lost together with the principal key.
         boolean kept =
                 configuration.configuration().cluster(report.cluster()).tde().internalKeys()
                         == TdeSettings.InternalKeys.KEPT;
-        return List.of(
-                "--principal-key keyring:recovered --create-principal-key" + (kept ? "" : " --new-internal-keys"),
-                "--set keys.provider.keyring.file=/PATH/keyring");
+        return "--principal-key keyring:recovered --create-principal-key" + (kept ? "" : " --new-internal-keys");
     }
 
     private static List<String> withoutTidemark(InitReport report, RepositoryPlace place) {

@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -88,6 +89,12 @@ public final class RestoreCommand implements Verb {
     @Mixin
     AsOfOption asOf = new AsOfOption();
 
+    @Option(
+            names = "--take-over",
+            description =
+                    "Disaster recovery: replace a lost host. Like --same-cluster --with-config --start, but looks for signs of the old host, and asks.")
+    boolean takeOver;
+
     @Option(names = "--dry-run", description = "Print the plan and write nothing.")
     boolean dryRun;
 
@@ -99,7 +106,7 @@ public final class RestoreCommand implements Verb {
     @Option(
             names = "--yes",
             description =
-                    "With --before: restore without asking. If several transactions match a DELETE or an UPDATE, the command fails.")
+                    "With --before: restore without asking. If several transactions match a DELETE or an UPDATE, the command fails. With --take-over: the old host is stopped.")
     boolean yes;
 
     @Option(
@@ -126,6 +133,10 @@ public final class RestoreCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
+        if (takeOver) {
+            asked.takeOver(context.workingDirectory());
+            starting.start = true;
+        }
         RestoreRequest request = asked.request(
                 context.workingDirectory(), times, context.cluster().dataDirectory());
 
@@ -159,8 +170,15 @@ public final class RestoreCommand implements Verb {
             }
             TimeEstimate estimate =
                     TimeEstimate.of(plan, context.clock().instant()).orElse(null);
+            String signs = takeOver ? new TakeOver(context, plan).signs() : null;
             if (!dryRun) {
                 announce(context, plan, before, estimate);
+                if (signs != null) {
+                    context.console().err().println(signs);
+                    if (!yes) {
+                        new TakeOver(context, plan).confirm();
+                    }
+                }
                 carryOut(context, operation, plan, before, estimate, start);
             } else if (json) {
                 context.console()
@@ -176,6 +194,7 @@ public final class RestoreCommand implements Verb {
                                 null)));
             } else {
                 print(plan, before, estimate, context.console().text());
+                Optional.ofNullable(signs).ifPresent(context.console().text()::println);
             }
         }
         return ExitCode.DONE;
@@ -267,6 +286,9 @@ public final class RestoreCommand implements Verb {
         if (!json) {
             showFiles(context, done, took);
         }
+        if (takeOver) {
+            new TakeOver(context, done.plan()).requireStillSilent();
+        }
         replaying = start != null;
         ServerStart.Started started = start == null ? null : StartOptions.run(start, done.plan(), context);
         String command = startCommand().of(done.plan());
@@ -285,6 +307,9 @@ public final class RestoreCommand implements Verb {
                             started)));
         } else if (started != null) {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
+            if (takeOver) {
+                context.console().report(Weight.NEEDS_A_PERSON).println(new TakeOver(context, done.plan()).next());
+            }
         } else {
             report.println(Printable.of("next        start PostgreSQL, which "
                     + (plan.request().destination().standby() == null

@@ -123,6 +123,22 @@ final class RestoreOptions {
                         config(workingDirectory))));
     }
 
+    /** Sets the options that {@code --take-over} stands for. What an interrupted run has restored is used again. */
+    void takeOver(Path workingDirectory) {
+        if (to == null
+                || inPlace
+                || standby.standby
+                || !databases.isEmpty()
+                || action() != Destination.Action.PROMOTE) {
+            throw new UsageError(
+                    "--take-over restores the whole cluster as the primary on a new host",
+                    "give --to the data directory, and leave out --in-place, --standby, --database and --action");
+        }
+        sameCluster = true;
+        withConfig = true;
+        delta |= TakeOver.wasInterrupted(directory(workingDirectory, null));
+    }
+
     private ConfigChoice config(Path workingDirectory) {
         if (configDirectory != null && !withConfig) {
             throw new UsageError("--config-dir has no meaning without --with-config");

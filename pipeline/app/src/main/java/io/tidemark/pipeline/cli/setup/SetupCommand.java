@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code setup}: leads from a running server to its first backup. Each run does what is still missing. */
@@ -37,7 +38,8 @@ import picocli.CommandLine.Option;
             "sudo -u postgres tidemark setup --repository /backup/tidemark",
             "sudo -u postgres tidemark setup --repository s3://pg-backups/prod --region eu-west-3",
             "sudo -u postgres tidemark setup --cluster sales    adds a second server",
-            "sudo -u postgres tidemark setup --new-system       after pg_upgrade"
+            "sudo -u postgres tidemark setup --new-system       after pg_upgrade",
+            "sudo -u postgres tidemark setup --adopt            after restore --take-over"
         })
 public final class SetupCommand implements Verb {
     private static final String UNDONE = "nothing was set up";
@@ -66,7 +68,7 @@ public final class SetupCommand implements Verb {
             names = "--recovery-key",
             paramLabel = "FILE",
             description =
-                    "Where the private recovery key goes. Without it setup asks; with --yes it goes beside the configuration.")
+                    "Where the private recovery key goes. Without it setup asks; with --yes it goes beside the configuration. With --adopt: where it is, if the restore has not used it from there.")
     @Nullable
     Path recoveryKey;
 
@@ -90,6 +92,9 @@ public final class SetupCommand implements Verb {
                     "The running server replaces the cluster's old one, as after a major upgrade or its rollback.")
     boolean newSystem;
 
+    @Mixin
+    AdoptOptions adoption = new AdoptOptions();
+
     @Option(names = "--yes", description = "Carry out the plan without asking.")
     boolean yes;
 
@@ -104,7 +109,24 @@ public final class SetupCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         Path file = ConfigurationReader.file(context.options().config(), System.getenv(), context.workingDirectory());
+        adoption.requireFitting();
+        if (adoption.adopt) {
+            return adopt(context, file);
+        }
         return Files.exists(file) ? goOn(context, file) : begin(context, file);
+    }
+
+    private ExitCode adopt(CommandContext context, Path file) {
+        if (repository != null || endpoint != null || region != null || newSystem) {
+            throw new UsageError(
+                    "--adopt takes the repository that the server was restored from",
+                    "leave out --repository, --endpoint, --region and --new-system");
+        }
+        LocalServer server = LocalServer.find(namedDirectory(context), connection);
+        Path key = recoveryKey == null ? null : context.workingDirectory().resolve(recoveryKey);
+        Adoption.Answers answers =
+                dryRun ? Adoption.Answers.DRY_RUN : yes ? Adoption.Answers.YES : Adoption.Answers.ASKED;
+        return new Adoption(context, adoption, answers, AdoptionReader.read(context, file, server, key)).run();
     }
 
     private ExitCode begin(CommandContext context, Path file) {
@@ -116,7 +138,7 @@ public final class SetupCommand implements Verb {
         if (repository == null) {
             throw new UsageError(
                     "setup needs to know where the backups go",
-                    "tidemark setup --repository /backup/tidemark, or --repository s3://BUCKET/PREFIX");
+                    "tidemark setup --repository /backup/tidemark, or --repository s3://BUCKET/PREFIX. After a disaster recovery: tidemark setup --adopt");
         }
         RepositoryAddress address = address(context, repository);
         LocalServer server = LocalServer.find(namedDirectory(context), connection);

@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,20 +65,41 @@ final class SetupSteps {
 
     /** When setup takes a backup. */
     enum Backup {
-        IF_NONE,
+        IF_NONE(""),
         /** After an upgrade was rolled back, the system has backups, but a new one shows that it is production again. */
-        ALWAYS
+        ALWAYS(" --new-system"),
+        /** After a disaster recovery. Nothing expires, because the user has not yet seen that all is well. */
+        ADOPTING(" --adopt");
+
+        /** What the next run of setup needs, to go on from here. */
+        private final String option;
+
+        Backup(String option) {
+            this.option = option;
+        }
     }
 
     /** Asks the server for its settings. Fails if it has another archiver. */
     SetupSteps(CommandContext context, LocalServer server) {
+        this(context, server, ArchiveSettings::changes);
+    }
+
+    /** Does the same for a restored server, whose archive_command may name the files of the lost host. */
+    static SetupSteps adopting(CommandContext context, LocalServer server) {
+        return new SetupSteps(context, server, ArchiveSettings::changesOnNewHost);
+    }
+
+    private SetupSteps(
+            CommandContext context,
+            LocalServer server,
+            BiFunction<ArchiveSettings, String, Map<String, String>> toChange) {
         this.context = context;
         this.cluster = context.cluster();
         this.server = server;
         this.out = context.console().out();
         this.settings = inSession(session -> ArchiveSettings.read(session, server.dataDirectory()));
-        this.changes =
-                settings.changes(CheckCommand.archiveCommand(context, cluster).text());
+        this.changes = toChange.apply(
+                settings, CheckCommand.archiveCommand(context, cluster).text());
     }
 
     /** Returns a context with this text as its configuration. Variables of the shell are left out, because the server does not have them. */
@@ -133,18 +155,22 @@ final class SetupSteps {
     /** Fails if another system has taken the place of the one that the repositories know. */
     void requireKnownSystem() {
         try {
-            repositories()
-                    .forEach(one -> awaitDone(Systems.requireAdmitted(
-                            context.store(cluster, one),
-                            system(),
-                            DataDirectorySystem.postgres(server.dataDirectory()),
-                            context.open(cluster, one))));
+            repositories().forEach(one -> requireAdmitted(context, one, server));
         } catch (IntegrityFailed other) {
             throw new IntegrityFailed(
                     String.valueOf(other.getMessage()),
                     "after a major upgrade: " + command("setup") + " --new-system",
                     other);
         }
+    }
+
+    /** Fails unless a repository belongs to this server's system. */
+    static void requireAdmitted(CommandContext context, RepositorySettings repository, LocalServer server) {
+        awaitDone(Systems.requireAdmitted(
+                context.store(context.cluster(), repository),
+                DataDirectorySystem.read(server.dataDirectory()).orElseThrow(),
+                DataDirectorySystem.postgres(server.dataDirectory()),
+                context.open(context.cluster(), repository)));
     }
 
     private SystemIdentifier system() {
@@ -204,12 +230,12 @@ final class SetupSteps {
         printSettings();
     }
 
-    private void printPlaces() {
+    void printPlaces() {
         line("server", settings.described() + " in " + server.dataDirectory());
         repositories().forEach(one -> line("repository", one.place().of(cluster.name())));
     }
 
-    private void printSettings() {
+    void printSettings() {
         if (cluster.schedule().isSet()) {
             ServiceProbe.of(context).otherFile().ifPresent(this::warnOfOtherFile);
         }
@@ -234,7 +260,11 @@ final class SetupSteps {
     }
 
     private void line(String label, String text) {
-        out.println(String.format(Locale.ROOT, "%-16s%s", label, Printable.of(text)));
+        line(context, label, text);
+    }
+
+    static void line(CommandContext context, String label, String text) {
+        context.console().out().println(String.format(Locale.ROOT, "%-16s%s", label, Printable.of(text)));
     }
 
     InitReport makeRepository(InitAdmission.Mode mode, Initialise.RecoveryKey recoveryKey) {
@@ -281,7 +311,8 @@ final class SetupSteps {
         line(
                 "then",
                 command("setup")
-                        + (backup == Backup.ALWAYS ? " --new-system    # this server has no backup until then" : ""));
+                        + backup.option
+                        + (backup == Backup.IF_NONE ? "" : "    # this server has no backup until then"));
         return ExitCode.DONE;
     }
 
@@ -317,12 +348,13 @@ final class SetupSteps {
                                         && (finding.probe().equals("restore")
                                                 || finding.concern() == Concern.WAL_GIVEN_UP));
         if (checked != ExitCode.DONE) {
-            line("next", "fix what has failed, and run " + command("setup") + " again");
+            line("next", "fix what has failed, and run " + command("setup") + backup.option + " again");
             return checked;
         }
         if (!hasBackup) {
             out.println();
-            new BackupCommand().run(with(context, context.effective().file(), List.of("backup.checkpoint=fast")));
+            (backup == Backup.ADOPTING ? BackupCommand.keepingAll() : new BackupCommand())
+                    .run(with(context, context.effective().file(), List.of("backup.checkpoint=fast")));
         }
         out.println();
         if (cluster.root() == null) {

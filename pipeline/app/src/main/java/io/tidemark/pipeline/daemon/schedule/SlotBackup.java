@@ -111,7 +111,8 @@ final class SlotBackup {
                 .with("cluster", cluster.name())
                 .with("due", slot.name())
                 .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
-        Wish wish = new Wish(slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED, "");
+        Wish wish =
+                new Wish(slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED, "", BackupOperation.Afterwards.EXPIRE);
         BackupOperation.Finished finished = new BackupOperation(
                         context, cluster, opened, TemporaryDirectory.writable(), wish)
                 .run(BackupOperation.request(context.configuration().backup(), null), Progress.silent());

@@ -118,7 +118,14 @@ public final class BackupOperation {
      * @param rivals what to do if another backup of the cluster says that it is running
      * @param note stored with the backup; empty for none
      */
-    public record Wish(BackupKind kind, @Nullable String slot, BackupParts.Rivals rivals, String note) {}
+    public record Wish(
+            BackupKind kind, @Nullable String slot, BackupParts.Rivals rivals, String note, Afterwards afterwards) {}
+
+    /** Whether the retention policy is applied after the backup. */
+    public enum Afterwards {
+        EXPIRE,
+        KEEP_ALL
+    }
 
     /**
      * @param opened lent; at least one
@@ -239,7 +246,14 @@ public final class BackupOperation {
         return new BackupParts(
                 stores.stream().map(RoomForWal::target).toList(),
                 wish.kind(),
-                new BackupParts.Claim(claim, wish.slot(), wish.rivals(), wish.note()),
+                new BackupParts.Claim(
+                        claim,
+                        wish.slot(),
+                        wish.rivals(),
+                        wish.note(),
+                        wish.slot() == null
+                                ? SettingsToSave.ofCommand(context, cluster.name())
+                                : SettingsToSave.ofService(context, cluster.name())),
                 opened.get(0).derivations()::pages,
                 new TdeAccess(
                         directory -> context.principalKeys(cluster, directory),
@@ -276,7 +290,7 @@ public final class BackupOperation {
         List<Bookkeeping> books = opened.stream().map(Bookkeeping::new).toList();
         Optional.ofNullable(cluster.dataDirectory()).ifPresent(directory -> endGap(directory, result));
 
-        List<Expired> expiry = expire(result, books);
+        List<Expired> expiry = wish.afterwards() == Afterwards.EXPIRE ? expire(result, books) : List.of();
         List<LockReport> locks = books.stream()
                 .map(one -> LockExtension.run(one.repository(), one::current, context.clock()))
                 .toList();

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellLine;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import java.nio.file.Path;
@@ -127,6 +128,18 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
             if (next("archive_timeout").equals("0")) {
                 changes.put("archive_timeout", "60s");
             }
+        }
+        return changes;
+    }
+
+    /** Does the same, but also replaces a command that runs nothing but Tidemark. Its paths may be those of another host. */
+    public Map<String, String> changesOnNewHost(String command) {
+        Map<String, String> changes = changes(command);
+        ShellLine present = ShellLine.parse(next(COMMAND));
+        if (!next(COMMAND).equals(command)
+                && present.operators().isEmpty()
+                && present.words().stream().limit(1).anyMatch(program -> ("/" + program).endsWith("/tidemark"))) {
+            changes.put(COMMAND, command);
         }
         return changes;
     }

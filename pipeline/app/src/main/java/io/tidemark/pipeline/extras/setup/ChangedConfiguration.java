@@ -92,7 +92,7 @@ public final class ChangedConfiguration {
 
     /** Fails if there are changes, and this user cannot replace the file. */
     public void requireWritable() {
-        Path file = file();
+        Path file = file(before.file());
         if (!changes.isEmpty() && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling(".")))) {
             throw new UsageError(
                     "user " + System.getProperty("user.name") + " may not replace " + file,
@@ -102,27 +102,31 @@ public final class ChangedConfiguration {
 
     /** Replaces the file in one step, because archive commands read it at any time. */
     public void write() {
-        if (changes.isEmpty()) {
-            return;
+        if (!changes.isEmpty()) {
+            replace(before.file(), text());
         }
-        Path file = file();
+    }
+
+    /** Does the same with any two texts. Fails if the file no longer has the first one. */
+    static void replace(EffectiveConfiguration.Text before, EffectiveConfiguration.Text after) {
+        Path file = file(before);
         if (!ConfigurationReader.readFile(file.toString(), Map.of(), file)
                 .content()
-                .equals(before.file().content())) {
+                .equals(before.content())) {
             throw new RefusedForSafety(file + " was changed while setup ran", "run the command again");
         }
         try {
-            SmallFile.replace(file, text().content().getBytes(StandardCharsets.UTF_8));
+            SmallFile.replace(file, after.content().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e);
         }
     }
 
-    private Path file() {
+    private static Path file(EffectiveConfiguration.Text text) {
         try {
-            return Path.of(before.file().name()).toRealPath();
+            return Path.of(text.name()).toRealPath();
         } catch (IOException e) {
-            throw new StoreFailed("cannot find " + before.file().name() + ": " + SystemWords.of(e), e);
+            throw new StoreFailed("cannot find " + text.name() + ": " + SystemWords.of(e), e);
         }
     }
 }

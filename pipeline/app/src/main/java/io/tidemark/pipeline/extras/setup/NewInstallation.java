@@ -16,22 +16,16 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
-import io.tidemark.pipeline.stage.SmallFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.ZoneId;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,19 +41,14 @@ public final class NewInstallation {
 
     private static final String HEADING =
             "# Written by tidemark setup. `tidemark config reference` explains every setting.\n";
-    private static final int KEY_BYTES = 32;
 
     /** The settings of a KMIP server that stands in for a provider of pg_tde. The provider {@code box} is the repository key. */
     private static final Pattern KMIP_SERVER = Pattern.compile("keys\\.provider\\.(?!box\\.)[^.]+\\.kmip\\..+");
 
-    /** The server's archive_command does not have the variables of the shell, so their values go into files. */
-    private static final Map<String, String> CREDENTIALS =
-            Map.of("access-key", "AWS_ACCESS_KEY_ID", "secret-key", "AWS_SECRET_ACCESS_KEY");
-
     private final Path file;
     private final String cluster;
     private final ConfigurationDraft draft = new ConfigurationDraft();
-    private final Map<Path, String> credentials = new TreeMap<>();
+    private final KeyFiles keys;
 
     /**
      * @param file where the configuration goes; the keys go beside it
@@ -74,11 +63,14 @@ public final class NewInstallation {
             Map<String, String> environment) {
         this.file = file;
         this.cluster = cluster;
+        this.keys = new KeyFiles(file);
         given.forEach(this::setGiven);
         proposed(cluster, server, given).forEach(this::set);
         repository.settings().forEach((name, value) -> set("repository." + repository.name() + "." + name, value));
-        if (repository.name().equals("s3")) {
-            takeCredentials(environment);
+        if (repository.name().equals("s3")
+                && !draft.has("repository.s3.s3.access-key")
+                && !draft.has("repository.s3.s3.profile")) {
+            keys.takeBucketCredentials("s3", environment).forEach(this::set);
         }
         if (!draft.has(SiteSettings.PROXY_URL.key()) && usesHttp(repository)) {
             ProxyVariables.in(environment).ifPresent(this::takeProxy);
@@ -131,23 +123,6 @@ public final class NewInstallation {
         });
     }
 
-    private void takeCredentials(Map<String, String> environment) {
-        if (draft.has("repository.s3.s3.access-key")
-                || draft.has("repository.s3.s3.profile")
-                || !environment.keySet().containsAll(CREDENTIALS.values())) {
-            return;
-        }
-        if (environment.containsKey("AWS_SESSION_TOKEN")) {
-            throw new UsageError(
-                    "the credentials in the environment are temporary, and archiving would stop when they expire",
-                    "use the instance's role, a profile, or a key without AWS_SESSION_TOKEN");
-        }
-        new TreeMap<>(CREDENTIALS).forEach((setting, variable) -> {
-            credentials.put(file.resolveSibling("s3." + setting), String.valueOf(environment.get(variable)));
-            set("repository.s3.s3." + setting, "file:" + file.resolveSibling("s3." + setting));
-        });
-    }
-
     private boolean usesHttp(RepositoryAddress repository) {
         return List.of("s3", "azure", "gcs").stream()
                         .anyMatch(kind -> draft.hasGroup("repository." + repository.name() + "." + kind))
@@ -159,9 +134,7 @@ public final class NewInstallation {
         proxy.settings().forEach(this::set);
         String password = proxy.password();
         if (password != null && !draft.has(SiteSettings.PROXY_PASSWORD.key())) {
-            Path place = file.resolveSibling("proxy.password");
-            credentials.put(place, password);
-            set(SiteSettings.PROXY_PASSWORD.key(), "file:" + place);
+            set(SiteSettings.PROXY_PASSWORD.key(), keys.take("proxy.password", password));
         }
     }
 
@@ -187,16 +160,16 @@ public final class NewInstallation {
     }
 
     public Path repositoryKey() {
-        return file.resolveSibling("box.key");
+        return keys.repositoryKey();
     }
 
     public Path publicRecoveryKey() {
-        return file.resolveSibling("recovery.key.pub");
+        return keys.publicRecoveryKey();
     }
 
     /** Returns the files that get the credentials of the bucket and the proxy. */
     public Set<Path> credentialFiles() {
-        return Collections.unmodifiableSet(credentials.keySet());
+        return keys.credentialFiles();
     }
 
     public EffectiveConfiguration.Text text() {
@@ -231,33 +204,18 @@ public final class NewInstallation {
 
     /** @param privateRecoveryKey null if the public recovery key exists already */
     public void makeKeys(@Nullable Path privateRecoveryKey, SecureRandom random, Scheduler files) {
-        makeDirectory(requireNonNull(file.getParent()));
-        byte[] key = new byte[KEY_BYTES];
         try {
-            random.nextBytes(key);
-            createIfMissing(repositoryKey(), key);
-            for (Map.Entry<Path, String> credential : credentials.entrySet()) {
-                // No configuration names these files yet. An earlier run may have failed with a mistyped key.
-                Files.deleteIfExists(credential.getKey());
-                createIfMissing(credential.getKey(), credential.getValue().getBytes(StandardCharsets.UTF_8));
-            }
+            keys.writeCredentials();
+            KeyFiles.createKeyIfMissing(repositoryKey(), random);
             if (privateRecoveryKey != null) {
                 makeDirectory(requireNonNull(privateRecoveryKey.getParent()));
                 Path made = await(new RecoveryKeyPair(random, files).make(privateRecoveryKey, null))
                         .publicFile();
                 RecoveryKeyPlace.record(publicRecoveryKey(), privateRecoveryKey);
-                createIfMissing(publicRecoveryKey(), Files.readAllBytes(made));
+                KeyFiles.createIfMissing(publicRecoveryKey(), Files.readAllBytes(made));
             }
         } catch (IOException e) {
             throw new StoreFailed("cannot write the keys beside " + file + ": " + SystemWords.of(e), e);
-        } finally {
-            Arrays.fill(key, (byte) 0);
-        }
-    }
-
-    private static void createIfMissing(Path file, byte[] content) throws IOException {
-        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            SmallFile.createWhole(file, content, "rw-------");
         }
     }
 

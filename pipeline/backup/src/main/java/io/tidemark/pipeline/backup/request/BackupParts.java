@@ -4,6 +4,7 @@ import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.tde.TdeAccess;
 import io.tidemark.pipeline.catalog.CaptureMemory;
+import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -66,10 +67,11 @@ public record BackupParts(
      *     the other process was killed, because the lock is free
      * @param slot which run of the schedule this backup is; null if a person started it
      * @param note what that person has written about it, for the manifest; empty for nothing
+     * @param settings Tidemark's own, for the manifest
      */
-    public record Claim(String id, @Nullable String slot, Rivals rivals, String note) {
+    public record Claim(String id, @Nullable String slot, Rivals rivals, String note, SavedSettings settings) {
         public Claim(String id, @Nullable String slot, Rivals rivals) {
-            this(id, slot, rivals, "");
+            this(id, slot, rivals, "", SavedSettings.NONE);
         }
     }
 

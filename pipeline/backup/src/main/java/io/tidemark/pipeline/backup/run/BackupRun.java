@@ -378,7 +378,9 @@ public final class BackupRun implements AutoCloseable {
                 for (Map.Entry<String, String> note : new TreeMap<>(notes).entrySet()) {
                     common = common.with(note.getKey(), note.getValue());
                 }
-                common = BackupNote.into(common, parts.claim().note());
+                common = parts.claim()
+                        .settings()
+                        .into(BackupNote.into(common, parts.claim().note()));
                 return LiveBytes.into(
                         ManifestFacts.of(common, header, footer, storedBytes(), frames), label, used, packing.used());
             });

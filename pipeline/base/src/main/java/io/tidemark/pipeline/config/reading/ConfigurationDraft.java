@@ -34,12 +34,21 @@ public final class ConfigurationDraft {
      * @return what was expected, if the value is refused; otherwise empty
      */
     public Optional<String> set(String key, String value, String origin) {
+        return set(key, new Line(value, origin), value);
+    }
+
+    /** Does the same for a value that may have several lines, such as a query. */
+    public Optional<String> setLines(String key, String value) {
+        return set(key, new Line(value, ""), value.replace('\n', ' ').replace('\t', ' '));
+    }
+
+    private Optional<String> set(String key, Line line, String visible) {
         Setting<?> setting =
                 Settings.of(Setting.split(key)).orElseThrow(() -> new IllegalArgumentException("no setting " + key));
-        if (setting.type().parse(value).isEmpty() || !isText(value)) {
+        if (setting.type().parse(line.value()).isEmpty() || !isText(visible)) {
             return Optional.of(setting.type().expected());
         }
-        lines.putIfAbsent(key, new Line(value, origin));
+        lines.putIfAbsent(key, line);
         return Optional.empty();
     }
 
@@ -123,6 +132,14 @@ public final class ConfigurationDraft {
 
     private static String written(Line line) {
         String value = line.value();
+        if (value.indexOf('\n') >= 0 || value.indexOf('\t') >= 0) {
+            return '"'
+                    + value.replace("\\", "\\\\")
+                            .replace("\"", "\\\"")
+                            .replace("\n", "\\n")
+                            .replace("\t", "\\t")
+                    + '"';
+        }
         boolean plain = value.equals("{}")
                 || !value.equals("null") && PLAIN.matcher(value).matches();
         return (plain ? value : "'" + value.replace("'", "''") + "'")

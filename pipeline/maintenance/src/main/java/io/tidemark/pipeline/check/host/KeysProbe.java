@@ -2,7 +2,6 @@ package io.tidemark.pipeline.check.host;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -14,16 +13,12 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
-import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
-import io.tidemark.pipeline.keys.provider.KeyWrapper;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Checks whether each configured key can be fetched, whether key files have a safe mode, and whether the public half of the
  * recovery key is readable. */
 public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Probe {
-    private static final byte[] NO_SECRET = "tidemark check".getBytes(StandardCharsets.US_ASCII);
 
     @Override
     public void examine(ProbeReport report) {
@@ -54,10 +49,11 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
     }
 
     private void tryKey(ProbeReport report, ConfiguredKeys.WantedKey wanted) {
-        KeyWrapper wrapper = wanted.wrapper();
         try {
-            if (wrapper != null) {
-                tryAtServer(report, wanted, wrapper);
+            if (wanted.wrapper() != null) {
+                wanted.tryAtServer();
+                report.ok("provider \"" + wanted.provider().name() + "\": "
+                        + wanted.key().described() + " encrypts and decrypts at its server");
                 return;
             }
             try (FetchedKey key = await(wanted.provider().fetch(wanted.key()))) {
@@ -83,25 +79,6 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
                 && settings.recipients().stream()
                         .noneMatch(recipient -> recipient instanceof RecipientSettings.OfProvider of
                                 && of.provider().equals(wanted.provider().name()));
-    }
-
-    /** Tries a key that never leaves its server: the server encrypts a text that is not secret, and decrypts it again. */
-    private static void tryAtServer(ProbeReport report, ConfiguredKeys.WantedKey wanted, KeyWrapper wrapper) {
-        String text =
-                "provider \"" + wanted.provider().name() + "\": " + wanted.key().described();
-        try (SecretBytes secret = SecretBytes.copyOf(NO_SECRET);
-                SecretBytes opened = await(wrapper.wrap(wanted.key(), secret, NO_SECRET)
-                        .flatMap(wrapped ->
-                                wrapper.unwrap(KeyReference.of(wrapped.key()), wrapped.bytes(), NO_SECRET)))) {
-            if (opened.matches(secret)) {
-                report.ok(text + " encrypts and decrypts at its server");
-            } else {
-                report.fail(
-                        FailureKind.KEYS,
-                        text + " does not decrypt to what was encrypted",
-                        "the server is broken: do not encrypt under its keys");
-            }
-        }
     }
 
     private static Finding found(String probe, ConfiguredKeys.WantedKey wanted, FetchedKey key) {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
@@ -76,6 +77,11 @@ public final class StreamedWal {
 
     public boolean isEmpty() {
         return ranges.isEmpty();
+    }
+
+    /** Returns the highest position that any piece has; empty if there are no pieces. */
+    public Optional<Lsn> end() {
+        return ranges.values().stream().flatMap(own -> own.values().stream()).max(Comparator.naturalOrder());
     }
 
     /** Whether something is missing between the pieces of a timeline. */

@@ -1,0 +1,192 @@
+package io.tidemark.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.child.ChildServer;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** What stands in the way of a disaster recovery: an old host that still runs, a lost second repository, and keys that only others have. */
+@ExtendWith(TestEnvironment.Provided.class)
+final class AdoptionTest {
+    private static final String QUERY = "SELECT count(*) > 0 -- \"it's\" a \\ comment\n\tFROM pg_roles";
+
+    private final Cluster cluster;
+    private final Ledger ledger = new Ledger(72_001);
+    private final Path etc;
+    private final Path safe;
+
+    AdoptionTest(TestEnvironment environment) {
+        cluster = Cluster.withProcessors(environment, List.of("first", "second"), 16);
+        etc = cluster.newDirectory("etc");
+        safe = cluster.directory().resolve("safe");
+    }
+
+    @Test
+    void takeOverAndAdoption_askBeforeTheyLoseAnything() throws Exception {
+        try (cluster) {
+            loseTheHost();
+            refuseACopy();
+            PostgresServer server = takeOver();
+
+            assertThat(adopt(0, server, "--dry-run"))
+                    .contains("to confirm", "missing         " + cluster.repository("second"));
+            assertThat(adopt(8, server, "--yes", "--trust-saved=yes")).contains("--leave-out repository.second");
+            assertThat(etc).isEmptyDirectory();
+            assertThat(adopt(8, server, "--yes", "--trust-saved=no")).contains("--leave-out recipient.recovery-");
+            assertThat(etc.resolve("tidemark.yaml")).doesNotExist();
+
+            cluster.newDirectory(
+                    cluster.directory().relativize(cluster.repository("second")).toString());
+            assertThat(adopt(0, server, "--yes", "--trust-saved=yes")).contains("repositories  first, second");
+            String written = Files.readString(etc.resolve("tidemark.yaml"));
+            assertThat(adopt(0, server, "--yes", "--set=cluster.prod.retention.keep-last=1"))
+                    .doesNotContain("keyset  ");
+            assertThat(Files.readAllLines(etc.resolve("tidemark.yaml")))
+                    .containsSubsequence(written.lines().toList());
+            assertThat(onNewHost(0, "info", "--settings", "--json")).contains("a \\\\ comment\\n\\tFROM pg_roles");
+
+            try (Connection session = server.connect()) {
+                ledger.write(session, 5);
+                Cluster.archiveEverything(session);
+            }
+            // The other recovery key opens the new repository, which has only what the new host has stored.
+            restore(
+                    0,
+                    bySheet(
+                            "second",
+                            "other.key",
+                            "--to",
+                            cluster.newDirectory("last").toString()));
+            assertThat(cluster.recovered(cluster.serverOn("last")))
+                    .isEqualTo(ledger.last().state());
+        }
+    }
+
+    private void loseTheHost() throws Exception {
+        for (String key : List.of("recovery.key", "other.key")) {
+            cluster.run("keys", "recovery-key", "--out", safe.resolve(key).toString());
+        }
+        cluster.withKeys("""
+                keys:
+                  provider: { box: { file: %1$s/box.key } }
+                  recipients: [ { provider: box }, { recovery: %2$s/recovery.key.pub }, { recovery: %2$s/other.key.pub } ]
+                daemon: { start: never }
+                """.formatted(cluster.directory(), safe));
+        cluster.initRepositories();
+        PostgresServer server = cluster.newServerWith(ledger);
+        Programs.Outcome backup = cluster.product()
+                .with(cluster.programs().with(Map.of("TIDEMARK_CLUSTER__PROD__REHEARSE__SQL__ROLES", QUERY)))
+                .run("backup", "--checkpoint=fast", "--set=cluster.prod.connection=" + cluster.connection(server));
+        assertThat(backup.exit()).as(backup.said()).isZero();
+        try (Connection session = server.connect()) {
+            ledger.write(session, 5);
+            Cluster.archiveEverything(session);
+        }
+        cluster.destroy(server);
+        Files.delete(cluster.directory().resolve("box.key"));
+        ScratchDirectory.delete(cluster.repository("second"));
+        ScratchDirectory.delete(cluster.directory().resolve("state"));
+    }
+
+    private void refuseACopy() throws Exception {
+        restore(
+                0,
+                bySheet(
+                        "first",
+                        "recovery.key",
+                        "--to",
+                        cluster.newDirectory("drill").toString()));
+        PostgresServer copy = cluster.serverOn("drill");
+        copy.start();
+        assertThat(adopt(8, copy, "--yes", "--trust-saved=yes")).contains("is a copy");
+        cluster.destroy(copy);
+    }
+
+    /** The last segment arrives while the first run restores the files, slowly. */
+    private PostgresServer takeOver() throws Exception {
+        Path data = cluster.newDirectory("new");
+        PostgresServer server = cluster.serverOn("new");
+        Path last = cluster.lastSegment("first");
+        Path late = Files.move(last, safe.resolve("late"));
+        List<String> words = new ArrayList<>(List.of(bySheet("first", "recovery.key", "--to", data.toString())));
+        words.addAll(List.of("--take-over", "--yes", "--port", Integer.toString(ChildServer.freePort())));
+        words.addAll(
+                List.of("--pg-bin", cluster.postgres(17).resolve("bin").toString(), "--set=limits.download=400KiB"));
+        Programs.Running first = withoutConfiguration().start("restore", words.toArray(String[]::new));
+        Cluster.await(
+                server,
+                () -> Files.exists(data.resolve("base")) || !first.process().isAlive(),
+                "the restore writes");
+        Files.move(late, last);
+
+        Programs.Outcome refused = first.outcome(Duration.ofMinutes(5));
+
+        assertThat(refused.exit()).as(refused.said()).isEqualTo(8);
+        assertThat(refused.said()).contains("WAL has arrived");
+        assertThat(data.resolve("postmaster.pid")).doesNotExist();
+        words.remove(words.size() - 1);
+        restore(0, words.toArray(String[]::new));
+        assertThat(restore(8, words.toArray(String[]::new))).contains("go on with `tidemark setup --adopt`");
+        // The test's own way to start a server knows its port.
+        server.stop();
+        server.start();
+        return server;
+    }
+
+    private String[] bySheet(String repository, String key, String... options) {
+        List<String> words = new ArrayList<>(List.of(
+                "--set=cluster.prod.root=" + cluster.root(),
+                "--set=repository." + repository + ".directory=" + cluster.repository(repository),
+                "--set=keys.recovery-key=" + safe.resolve(key),
+                "--set=daemon.start=never"));
+        words.addAll(List.of(options));
+        return words.toArray(String[]::new);
+    }
+
+    private String adopt(int exit, PostgresServer server, String... options) {
+        List<String> words = new ArrayList<>(List.of(
+                "--adopt",
+                "--data-directory",
+                server.dataDirectory().toString(),
+                "--connection",
+                cluster.connection(server)));
+        words.addAll(List.of(options));
+        return onNewHost(exit, "setup", words.toArray(String[]::new));
+    }
+
+    private String onNewHost(int exit, String verb, String... options) {
+        return ended(
+                exit,
+                cluster.product()
+                        .withConfiguration(etc.resolve("tidemark.yaml"))
+                        .run(verb, options));
+    }
+
+    private Product withoutConfiguration() {
+        return cluster.product().withConfiguration(Path.of("/dev/null"));
+    }
+
+    private String restore(int exit, String... options) {
+        return ended(exit, withoutConfiguration().run("restore", options));
+    }
+
+    private static String ended(int exit, Programs.Outcome outcome) {
+        assertThat(outcome.exit()).as(outcome.said()).isEqualTo(exit);
+        return outcome.said();
+    }
+}

@@ -1,0 +1,116 @@
+package io.tidemark.pipeline.cli.restore;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.text.TargetTime;
+import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.Confirmation;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.extras.setup.LocalServer;
+import io.tidemark.pipeline.extras.setup.RestoredServer;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * {@code restore --take-over}: looks for signs of the old host before a server takes its place. Two primaries would split the
+ * application's commits between them. An idle server leaves no sign, so the user has to confirm too.
+ */
+record TakeOver(CommandContext context, RestorePlan plan) {
+    /** A server that has archived so recently may only be between two segments. */
+    private static final Duration RECENT = Duration.ofMinutes(10);
+
+    /** Returns whether the directory has a restore whose recovery has not ended. Fails if a server runs there. */
+    static boolean wasInterrupted(Path directory) {
+        if (Files.isReadable(directory) && LocalServer.runsIn(directory)) {
+            throw new RefusedForSafety(
+                    "a server runs in " + directory,
+                    "if an interrupted --take-over has started it, its log says when the recovery has ended: go on with `tidemark setup --adopt`"
+                            + " then. If it is the empty cluster of Debian's package: pg_dropcluster --stop VERSION main");
+        }
+        return Files.exists(directory.resolve("recovery.signal"))
+                && Files.exists(directory.resolve("global/pg_control"));
+    }
+
+    /** Fails if a primary of this cluster runs on this host. Returns a sentence about the last sign of the old host. */
+    String signs() {
+        try {
+            for (Path other : ServerSigns.dataDirectories()) {
+                if (isPrimaryOfTheCluster(other)) {
+                    throw new RefusedForSafety(
+                            "a primary of this cluster runs on this host, in " + other,
+                            "for a drill, use --start in place of --take-over");
+                }
+            }
+        } catch (IOException e) {
+            throw new UsageError("cannot look for running servers: " + SystemWords.of(e), e);
+        }
+        Instant last = Stream.of(
+                        plan.draft().newest().archived(),
+                        plan.draft().lastCommit(),
+                        plan.draft().backup().stop().time())
+                .filter(Objects::nonNull)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        Duration silence = Duration.between(last, context.clock().instant());
+        return "old host    its last sign in the repository is of "
+                + TargetTime.print(last.truncatedTo(ChronoUnit.SECONDS), ZoneId.systemDefault()) + ", "
+                + Amounts.time(silence.isNegative() ? Duration.ZERO : silence) + " ago"
+                + (silence.compareTo(RECENT) < 0 ? ": IT MAY STILL BE RUNNING" : ". An idle server leaves no signs");
+    }
+
+    private boolean isPrimaryOfTheCluster(Path directory) {
+        if (!DataDirectorySystem.read(directory)
+                .equals(Optional.of(plan.draft().system().system()))) {
+            return false;
+        }
+        RestoredServer server = RestoredServer.in(directory);
+        return !server.isCopy() && !server.isInRecovery();
+    }
+
+    void confirm() {
+        awaitDone(Confirmation.at(context)
+                .ask(
+                        "restore --take-over",
+                        "Is the old primary stopped for good, and has no standby taken its place?",
+                        "nothing was restored"));
+    }
+
+    /** Fails if WAL has arrived since the plan was made. The server would not have its commits, and their writer may still run. */
+    void requireStillSilent() {
+        Inventory before = plan.draft().system().inventory();
+        Inventory now = new Inventory(plan.source().objects(), before.system());
+        if (!Objects.equals(now.lastSegment(), before.lastSegment())
+                || !now.histories().equals(before.histories())
+                || !now.streamed().end().equals(before.streamed().end())) {
+            throw new RefusedForSafety(
+                    "WAL has arrived in the repository during the restore, so the old host or another node still runs."
+                            + " The server in " + plan.directory() + " was not started",
+                    "do not start it. Stop the other server for good, and run this command again");
+        }
+    }
+
+    /** Returns the line with the second command of a disaster recovery. */
+    String next() {
+        return Printable.of("next        tidemark setup --adopt --cluster "
+                + context.cluster().name() + " --data-directory "
+                + ShellWord.of(plan.directory().toString()) + "    # this server has no backups until then");
+    }
+}

@@ -1,0 +1,228 @@
+package io.tidemark.pipeline.cli.setup;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.text.Confirmation;
+import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
+import io.tidemark.pipeline.extras.setup.AdoptedInstallation;
+import io.tidemark.pipeline.extras.setup.AdoptedInstallation.Trust;
+import io.tidemark.pipeline.extras.setup.AdoptionSources;
+import io.tidemark.pipeline.extras.setup.NewInstallation;
+import io.tidemark.pipeline.extras.setup.OfferedSettings;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.maintenance.init.InitAdmission;
+import io.tidemark.pipeline.maintenance.init.Initialise;
+import io.tidemark.sinks.StoreException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * {@code setup --adopt}: lets a restored server's host take over the repository. No saved address is contacted before the user has
+ * confirmed it. The configuration is written when it is known to archive, because the server's archive_command reads it at once.
+ */
+final class Adoption {
+    private static final String UNDONE = "nothing was adopted";
+
+    /** How the user answers. */
+    enum Answers {
+        ASKED,
+        YES,
+        DRY_RUN
+    }
+
+    private final CommandContext context;
+    private final AdoptOptions options;
+    private final Answers answers;
+    private final AdoptionReader.Found found;
+    private final AdoptionSources from;
+    private final AdoptionText text;
+    private final Set<String> leftOut;
+
+    Adoption(CommandContext context, AdoptOptions options, Answers answers, AdoptionReader.Found found) {
+        this.context = context;
+        this.options = options;
+        this.answers = answers;
+        this.found = found;
+        this.from = found.sources();
+        this.text = new AdoptionText(from, found.newest(), (label, words) -> SetupSteps.line(context, label, words));
+        this.leftOut = new HashSet<>(options.leftOut);
+    }
+
+    ExitCode run() {
+        NewInstallation.requireWritable(requireNonNull(from.file().getParent()));
+        AdoptedInstallation offered = installation(Trust.YES);
+        SetupSteps planned = steps(installation(Trust.NO));
+        planned.printPlaces();
+        text.plan(offered);
+        planned.printSettings();
+        SetupSteps.line(
+                context, "plan", "add this host's key, write the configuration, and take a backup. No backup expires");
+        if (answers == Answers.DRY_RUN) {
+            return ExitCode.DONE;
+        }
+        Trust trust = text.needsTrust(offered) ? options.trust().orElseGet(this::askForTrust) : Trust.YES;
+        if (answers == Answers.ASKED) {
+            awaitDone(Confirmation.at(context).ask("setup", "Adopt the repository?", UNDONE));
+        }
+        goOnWithout(missingFiles(installation(trust)));
+        installation(trust).makeKeys(context.random());
+        Set<String> away = new HashSet<>();
+        goOnWithout(unreachable(installation(trust), away));
+        away.addAll(leftOut);
+        AdoptedInstallation reachable = new AdoptedInstallation(from, trust, away);
+        reachable.makeKeys(context.random());
+        admitThisHost(reachable);
+        AdoptedInstallation taken = installation(trust);
+        taken.write();
+        ExitCode end = steps(taken).finish(SetupSteps.Backup.ADOPTING);
+        text.lacks(
+                taken,
+                new AdoptedInstallation(from, Trust.YES, Set.of()),
+                with(taken, List.of()).effective());
+        if (from.recoveryKey() != null && end == ExitCode.DONE) {
+            SetupSteps.line(context, "then", "take the recovery key back to its safe. The recovery sheet stays valid");
+        }
+        return end;
+    }
+
+    private AdoptedInstallation installation(Trust trust) {
+        return new AdoptedInstallation(from, trust, leftOut);
+    }
+
+    private CommandContext with(AdoptedInstallation installation, List<String> set) {
+        return SetupSteps.with(context, installation.text(), set);
+    }
+
+    private SetupSteps steps(AdoptedInstallation installation) {
+        return SetupSteps.adopting(with(installation, List.of()), from.server());
+    }
+
+    /** Returns empty if nobody is there to answer. */
+    private Optional<Boolean> ask(String question) {
+        return answers == Answers.YES
+                ? Optional.empty()
+                : awaitOptional(Confirmation.at(context).line(Printable.of(question) + " [y/N] "))
+                        .map(answer -> answer.matches("(?i)y|yes"));
+    }
+
+    private Trust askForTrust() {
+        return ask("Are these programs, SQL, addresses and files yours?")
+                .map(yes -> yes ? Trust.YES : Trust.NO)
+                .orElseThrow(() -> new UsageError(
+                        UNDONE + ": the saved programs, SQL, addresses and files need a confirmation of their own",
+                        "read them in the plan, and add --trust-saved yes. With --trust-saved no they are left out"));
+    }
+
+    /** Returns why each saved repository, key provider or proxy cannot work. A repository that is optional may wait for its files. */
+    private static Map<String, String> missingFiles(AdoptedInstallation installation) {
+        Map<String, String> why = new LinkedHashMap<>();
+        installation.missing().forEach((key, name) -> {
+            String part = OfferedSettings.partOf(key);
+            if (OfferedSettings.isServer(part)
+                    && !"false".equals(installation.sensitive().get(part + ".required"))) {
+                why.merge(part, "this host lacks " + name, (first, next) -> first + ", " + name);
+            }
+        });
+        return why;
+    }
+
+    /**
+     * Returns why each saved repository or key server does not answer.
+     *
+     * @param away gets the optional repositories among them, which stay in the configuration
+     */
+    private Map<String, String> unreachable(AdoptedInstallation installation, Set<String> away) {
+        installation.missing().keySet().stream()
+                .map(OfferedSettings::partOf)
+                .filter(OfferedSettings::isServer)
+                .forEach(away::add);
+        CommandContext trying = with(installation, List.of());
+        Map<String, String> why = new HostAdmission(trying).failingProviders();
+        for (RepositorySettings repository : trying.configuration().repositories(List.of())) {
+            String part = "repository." + repository.name();
+            try {
+                if (!away.contains(part)) {
+                    var unused = await(trying.hasMarker(trying.cluster(), repository));
+                }
+            } catch (TidemarkException | StoreException failure) {
+                if (repository.required()) {
+                    why.put(part, ErrorText.inOneLine(failure));
+                } else {
+                    away.add(part);
+                }
+            }
+        }
+        // The user's own settings cannot be left out, so their failure is reported when they are used.
+        Set<String> saved = installation.sensitive().keySet().stream()
+                .map(OfferedSettings::partOf)
+                .collect(Collectors.toSet());
+        why.keySet().retainAll(saved);
+        away.retainAll(saved);
+        return why;
+    }
+
+    /** Leaves parts out if the user agrees, and fails otherwise. */
+    private void goOnWithout(Map<String, String> reasons) {
+        Map<String, String> open = new LinkedHashMap<>(reasons);
+        open.keySet().removeAll(leftOut);
+        List<String> sentences = open.entrySet().stream()
+                .map(part -> part.getKey() + " cannot be kept: " + part.getValue())
+                .toList();
+        if (!sentences.stream().allMatch(one -> ask(one + ". Go on without it?").orElse(false))) {
+            throw new RefusedForSafety(
+                    UNDONE + ", and this server has no backups yet: " + String.join("; ", sentences),
+                    "bring back what is missing, and run the command again; an empty directory or bucket becomes a new repository."
+                            + " If it is lost for good, add "
+                            + open.keySet().stream()
+                                    .map(part -> "--leave-out " + ShellWord.of(part))
+                                    .collect(Collectors.joining(" ")));
+        }
+        leftOut.addAll(open.keySet());
+    }
+
+    /** Completes the repositories that are empty, and makes this host's keys recipients of the keyset. */
+    private void admitThisHost(AdoptedInstallation installation) {
+        CommandContext opening = with(installation, found.opening());
+        HostAdmission admission = new HostAdmission(opening);
+        boolean isRecipient = admission.isRecipient();
+        if (!isRecipient) {
+            goOnWithout(admission.losingAccess(installation.ownProvider().orElse(null), leftOut));
+        }
+        if (!opening.configuration().repositories(List.of()).stream()
+                .allMatch(one -> await(opening.hasMarker(opening.cluster(), one)))) {
+            InitOperation init = new InitOperation(opening, opening.cluster());
+            try {
+                init.requirePlaces();
+            } catch (RefusedForSafety notMounted) {
+                throw new RefusedForSafety(
+                        UNDONE + ": " + notMounted.getMessage(),
+                        "mount its file system, and run the command again. If it is lost for good, add --leave-out repository.NAME",
+                        notMounted);
+            }
+            init.run(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.WAIVED, () -> {});
+        }
+        if (!isRecipient) {
+            SetupSteps.line(
+                    context,
+                    "keyset",
+                    "generation " + admission.admit()
+                            + " is for this host's keys. Other nodes of the cluster need copies of them");
+        }
+    }
+}

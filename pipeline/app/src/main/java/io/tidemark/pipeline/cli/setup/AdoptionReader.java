@@ -1,0 +1,161 @@
+package io.tidemark.pipeline.cli.setup;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.crypto.keyset.RecoveryRecipient;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.report.NewestSettings;
+import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
+import io.tidemark.pipeline.extras.setup.AdoptionSources;
+import io.tidemark.pipeline.extras.setup.LocalServer;
+import io.tidemark.pipeline.extras.setup.OfferedSettings;
+import io.tidemark.pipeline.extras.setup.RestoredServer;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what an adoption begins with. It uses only what the user has typed or written, and changes nothing. */
+final class AdoptionReader {
+    /** The settings of a restore that lead to the repository and open it. */
+    private static final Pattern OF_THE_SHEET = Pattern.compile(
+            "cluster\\.[^.]+\\.root|(repository|proxy|keys\\.tde|keys\\.provider)\\..+|keys\\.(memory|recovery-.*)");
+
+    /** A configuration that archives has its own repositories and keys. */
+    private static final Pattern OF_ONE_CLUSTER = Pattern.compile("cluster\\.[^.]+\\.root|keys\\.recovery-.*");
+
+    private AdoptionReader() {}
+
+    /** @param opening the options with which a configuration opens the keyset before this host has a key of its own */
+    record Found(AdoptionSources sources, NewestSettings newest, List<String> opening) {}
+
+    /** @param recoveryKey null for the one that the restore has used */
+    static Found read(CommandContext context, Path file, LocalServer server, @Nullable Path recoveryKey) {
+        RestoredServer restored = RestoredServer.in(server.dataDirectory());
+        restored.requireSuccessor();
+        EffectiveConfiguration.Text text = Files.exists(file)
+                ? ConfigurationReader.readFile(file.toString(), Map.of(), context.workingDirectory())
+                : new EffectiveConfiguration.Text(file.toString(), "");
+        EffectiveConfiguration present =
+                ConfigurationReader.readAgain(text, List.of(), Map.of(), context.workingDirectory());
+        Map<String, String> typed = ofTheSheet(restored, present);
+        Map<String, String> given = RestoredServer.byKey(context.options().set());
+        typed.putAll(given);
+        if (recoveryKey != null) {
+            typed.put("keys.recovery-key", recoveryKey.toString());
+        }
+        CommandContext reading = SetupSteps.with(context, text, assignments(typed));
+        // The reader of the configuration has made relative paths absolute, and lists of values with commas.
+        typed.clear();
+        reading.effective().lines().stream()
+                .filter(line -> line.origin().equals("--set"))
+                .forEach(line -> typed.put(line.key(), line.value()));
+        ClusterSettings cluster = cluster(reading, restored);
+        Path configured = cluster.dataDirectory();
+        if (configured != null
+                && !ServerSigns.isSame(configured, server.dataDirectory())
+                && LocalServer.runsIn(configured)) {
+            throw new RefusedForSafety(
+                    "the server of cluster " + cluster.name() + " still runs in " + configured
+                            + ", and would get no more backups",
+                    "stop it first");
+        }
+        NewestSettings newest = newest(reading, cluster, server);
+        List<String> opening = assignments(typed).stream()
+                .filter(assignment -> assignment.matches("keys\\.(recovery-|provider\\.).*"))
+                .toList();
+        // A restore may also have named a key ring for pg_tde, which the server's own files lead to.
+        typed.keySet()
+                .removeIf(key -> key.startsWith("keys.provider.")
+                        && given.keySet().stream()
+                                .noneMatch(one -> OfferedSettings.isIn(one, OfferedSettings.partOf(key)))
+                        && !isRecipient(key.split("\\.", -1)[2], newest));
+        return new Found(
+                new AdoptionSources(
+                        file,
+                        present,
+                        cluster.name(),
+                        server,
+                        typed,
+                        newest.settings(),
+                        newest.format(),
+                        reading.keys().publicHalfOfRecoveryKey().orElse(null),
+                        recoveryIds(reading, cluster),
+                        context.engine().environment()),
+                newest,
+                opening);
+    }
+
+    private static Map<String, String> ofTheSheet(RestoredServer restored, EffectiveConfiguration present) {
+        boolean archives = !present.configuration().keys().recipients().isEmpty();
+        Map<String, String> typed = new LinkedHashMap<>(restored.settings());
+        typed.keySet()
+                .removeIf((archives ? OF_ONE_CLUSTER : OF_THE_SHEET)
+                        .asMatchPredicate()
+                        .negate());
+        String recoveryKey = typed.get("keys.recovery-key");
+        if (archives && recoveryKey != null && !Files.exists(Path.of(recoveryKey))) {
+            // It is back in its safe, and the repository key of this host may do.
+            typed.keySet().removeIf(key -> key.startsWith("keys.recovery-"));
+        }
+        return typed;
+    }
+
+    private static List<String> assignments(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .toList();
+    }
+
+    private static ClusterSettings cluster(CommandContext reading, RestoredServer restored) {
+        if (reading.configuration().repositories().isEmpty()) {
+            throw new UsageError(
+                    "setup --adopt does not know the repository, because no command of a recovery sheet has restored the server in "
+                            + restored.dataDirectory(),
+                    "restore it with the sheet's command first, or add the sheet's --set options to this one");
+        }
+        String name = restored.cluster().orElse(null);
+        if (name != null
+                && reading.options().cluster() == null
+                && reading.configuration().clusters().size() > 1) {
+            throw new UsageError(
+                    "several clusters are configured, and --adopt does not take the default", "add --cluster " + name);
+        }
+        return reading.cluster();
+    }
+
+    private static NewestSettings newest(CommandContext reading, ClusterSettings cluster, LocalServer server) {
+        RepositorySettings first =
+                reading.configuration().repositories(List.of()).get(0);
+        try (Repository repository = await(reading.open(cluster, first))) {
+            SetupSteps.requireAdmitted(reading, first, server);
+            return NewestSettings.in(repository);
+        }
+    }
+
+    private static boolean isRecipient(String provider, NewestSettings newest) {
+        return newest.settings().values().entrySet().stream()
+                .anyMatch(saved -> saved.getKey().matches("keys\\.recipients\\.[0-9]+\\.provider")
+                        && saved.getValue().equals(provider));
+    }
+
+    private static List<String> recoveryIds(CommandContext reading, ClusterSettings cluster) {
+        return new KeysOperation(reading, cluster)
+                .status().stream()
+                        .flatMap(status -> status.recipients().stream())
+                        .filter(RecoveryRecipient.class::isInstance)
+                        .map(recipient -> ((RecoveryRecipient) recipient).id())
+                        .toList();
+    }
+}

@@ -1,0 +1,106 @@
+package io.tidemark.pipeline.cli.setup;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.crypto.keyset.FileRecipient;
+import io.tidemark.crypto.keyset.ProviderRecipient;
+import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.cli.keys.RecoverySheet;
+import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.keys.ConfiguredKeys;
+import io.tidemark.pipeline.keys.RecipientChoice;
+import io.tidemark.pipeline.maintenance.init.Initialise;
+import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the keys of a new host recipients of the keyset. A new generation can be encrypted only for keys that this host has, so the
+ * other recipients are left with the older generations. Those have the same keys until the next rotation.
+ */
+record HostAdmission(CommandContext context) {
+    /** Returns why each provider of a recipient does not give its key, by the name of its settings. */
+    Map<String, String> failingProviders() {
+        Map<String, String> why = new LinkedHashMap<>();
+        for (ConfiguredKeys.WantedKey wanted : context.keys().wanted()) {
+            try {
+                if (wanted.wrapper() == null) {
+                    await(wanted.provider().fetch(wanted.key())).close();
+                } else {
+                    wanted.tryAtServer();
+                }
+            } catch (TidemarkException failure) {
+                // A key ring with several keys is there for pg_tde.
+                if (!(failure instanceof KeysFailed keys && keys.reason() == KeysFailed.Reason.AMBIGUOUS)) {
+                    why.put("keys.provider." + wanted.provider().name(), ErrorText.inOneLine(failure));
+                }
+            }
+        }
+        return why;
+    }
+
+    /** Whether each configured key for daily work opens the newest generation in every repository that has a keyset. */
+    boolean isRecipient() {
+        List<KeysetStatus> known = statuses();
+        return !known.isEmpty()
+                && context.keys().recipients().stream()
+                        .filter(choice -> choice.use() == RecipientChoice.Use.DAILY)
+                        .allMatch(choice -> known.stream().allMatch(status -> opens(choice, status.recipients())));
+    }
+
+    private List<KeysetStatus> statuses() {
+        return new KeysOperation(context, context.cluster())
+                .status().stream().filter(status -> status.failure() == null).toList();
+    }
+
+    private static boolean opens(RecipientChoice choice, List<Recipient> recipients) {
+        return await(choice.standing(recipients)) == RecipientChoice.Standing.RECIPIENT;
+    }
+
+    /**
+     * Returns the recipients that a new generation would not have, each with a sentence. Leaves out those that the user knows of: the
+     * key file that this host's key replaces, and the providers that are left out.
+     *
+     * @param ownProvider the provider of this host's key file; null if it has none
+     */
+    Map<String, String> losingAccess(@Nullable String ownProvider, Set<String> leftOut) {
+        List<RecipientChoice> configured = context.keys().recipients();
+        List<Recipient> present = statuses().stream()
+                .max(Comparator.comparingInt(KeysetStatus::used))
+                .map(KeysetStatus::recipients)
+                .orElse(List.of());
+        boolean hasOneFile =
+                present.stream().filter(FileRecipient.class::isInstance).count() == 1;
+        Map<String, String> losing = new LinkedHashMap<>();
+        for (Recipient recipient : present) {
+            String provider =
+                    recipient instanceof ProviderRecipient server ? server.key().provider() : recipient.name();
+            boolean isReplaced = recipient instanceof FileRecipient
+                    && ownProvider != null
+                    && (hasOneFile || provider.equals(ownProvider));
+            if (!isReplaced
+                    && !leftOut.contains("keys.provider." + provider)
+                    && configured.stream().noneMatch(choice -> opens(choice, List.of(recipient)))) {
+                losing.put(
+                        "recipient." + recipient.name(),
+                        RecoverySheet.describe(recipient) + " can decrypt the keyset, but this host lacks that key");
+            }
+        }
+        return losing;
+    }
+
+    /** Makes a generation for the configured recipients, and returns its number. */
+    int admit() {
+        return new KeysOperation(context, context.cluster())
+                .changeRecipients(Initialise.RecoveryKey.WAIVED)
+                .generation();
+    }
+}

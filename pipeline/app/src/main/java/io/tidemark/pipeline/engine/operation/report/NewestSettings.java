@@ -1,0 +1,82 @@
+package io.tidemark.pipeline.engine.operation.report;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.heads.SavedSettings;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.postgres.PreloadedLibraries;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What the backups in a repository tell about the host that took them.
+ *
+ * @param backup the newest backup that has saved settings; if none has, the newest one
+ * @param settings {@link SavedSettings#NONE} if no backup has any
+ * @param format of that backup
+ * @param passedOver a sentence for each newer backup that cannot be read
+ */
+public record NewestSettings(Header backup, SavedSettings settings, int format, List<String> passedOver) {
+    public NewestSettings {
+        passedOver = List.copyOf(passedOver);
+    }
+
+    /** Reads the manifests themselves, and no index. Fails if the repository has no backup that can be read. */
+    public static NewestSettings in(Repository repository) {
+        List<RootInfo.Backup> backups = Inventory.all(repository).stream()
+                .flatMap(system -> system.backups().stream())
+                .filter(backup -> backup.header() != null || backup.state() == RootInfo.State.UNREADABLE)
+                .sorted(Comparator.comparing(RootInfo.Backup::label).reversed())
+                .toList();
+        List<String> passedOver = new ArrayList<>();
+        Optional<NewestSettings> withoutSettings = Optional.empty();
+        for (RootInfo.Backup backup : backups) {
+            Optional<NewestSettings> read =
+                    Optional.ofNullable(backup.header()).flatMap(header -> read(repository, header, passedOver));
+            if (read.isEmpty()) {
+                passedOver.add("backup " + backup.label() + " cannot be read, and may have newer settings");
+            } else if (read.get().hasSettings()) {
+                return read.get();
+            } else if (withoutSettings.isEmpty()) {
+                withoutSettings = read;
+            }
+        }
+        return withoutSettings.orElseThrow(() -> new RefusedForSafety(
+                repository + " has no backup that can be read", "`tidemark info` shows what it has"));
+    }
+
+    private static Optional<NewestSettings> read(Repository repository, Header header, List<String> passedOver) {
+        try {
+            Facts facts = await(repository
+                    .objects()
+                    .facts(ObjectNames.manifest(header.cluster().systemIdentifier(), header.label())));
+            return Optional.of(new NewestSettings(
+                    header, SavedSettings.of(facts).orElse(SavedSettings.NONE), facts.format(), passedOver));
+        } catch (RuntimeException why) {
+            if (why instanceof IntegrityFailed || Unreadable.isAboutOneObject(why)) {
+                return Optional.empty();
+            }
+            throw why;
+        }
+    }
+
+    public boolean hasSettings() {
+        return !settings.values().isEmpty();
+    }
+
+    /** Returns whether the server had loaded pg_tde. The backup of a stopped server does not tell. */
+    public boolean loadedPgTde() {
+        return new PreloadedLibraries(Objects.requireNonNullElse(backup.libraries(), "")).has("pg_tde");
+    }
+}
