@@ -189,6 +189,22 @@ final class FindingsTest {
         cluster.later(Duration.ZERO);
     }
 
+    /** The rehearsal itself meets the objective, and has replayed almost nothing. */
+    @Test
+    void walSinceTheNewestBackup_countsTowardsTheRto() throws IOException {
+        try {
+            rehearsed(0, Duration.ofHours(1).minusMillis(1));
+            cluster.later(Duration.ZERO);
+
+            assertThat(cluster.run("info").said()).contains("is missed", "[rto-missed]");
+            rehearsed(1, Duration.ofMinutes(59));
+            assertThat(cluster.run("info").said()).doesNotContain("[rto-missed]");
+        } finally {
+            ScratchDirectory.delete(cluster.directory);
+            copy(saved, cluster.directory);
+        }
+    }
+
     private List<String> places(Concern concern, ServiceView service) {
         cluster.later(later);
         List<String> all = new ArrayList<>(List.of(

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli.info;
 
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
@@ -12,11 +11,10 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.production.Production;
-import io.tidemark.pipeline.catalog.production.SystemLife;
+import io.tidemark.pipeline.catalog.production.WalLag;
 import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
@@ -32,13 +30,9 @@ import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.BinaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the long form of {@code info}, which follows its status. It also compares the repositories with each other. */
@@ -46,17 +40,10 @@ final class InfoText {
     private static final int MOST_DAMAGE = 10;
 
     private final List<Answer<Contents>> looks;
-    private final TreeMap<SystemIdentifier, WalSegmentName> newest = new TreeMap<>();
 
     InfoText(List<Answer<Contents>> looks) {
 
         this.looks = looks;
-        for (Answer<Contents> look : looks) {
-            systems(look)
-                    .forEach(system -> Optional.ofNullable(system.lastSegment())
-                            .ifPresent(last -> newest.merge(
-                                    system.system(), last, BinaryOperator.maxBy(Comparator.naturalOrder()))));
-        }
     }
 
     private static List<Inventory> systems(Answer<Contents> look) {
@@ -66,42 +53,23 @@ final class InfoText {
 
     /** Returns one line if another repository has newer WAL of production. */
     List<String> lags(Answer<Contents> look) {
-        List<String> lags = new ArrayList<>();
-        if (look.result() == null) {
-            return lags;
+        Contents contents = look.result();
+        if (contents == null) {
+            return List.of();
         }
-        Production production = look.result().production();
-        newest.forEach((system, last) -> {
-            // Repositories may keep an earlier system for different times.
-            if (!production.is(system) && production.current() != null) {
-                return;
-            }
-            Inventory here = systems(look).stream()
-                    .filter(candidate -> candidate.system().equals(system))
-                    .findFirst()
-                    .orElse(null);
-            WalSegmentName lastHere = here == null ? null : here.lastSegment();
-            if (here == null || lastHere == null) {
-                lags.add("system " + described(system) + " has no WAL here, elsewhere up to " + last);
-            } else if (lastHere.compareTo(last) < 0) {
-                lags.add("system " + described(system) + " ends with " + lastHere + " here, elsewhere with " + last
-                        + behind(here, last));
-            }
-        });
-        return lags;
-    }
-
-    /** Describes a system by all repositories together, because the one that lags may know nothing of it. */
-    private String described(SystemIdentifier system) {
-        List<SystemLife> lives = looks.stream()
-                .flatMap(look -> Stream.ofNullable(look.result()))
-                .flatMap(contents -> contents.production().life(system).stream())
+        Production production = contents.production();
+        List<Inventory> all =
+                looks.stream().flatMap(one -> systems(one).stream()).toList();
+        return WalLag.of(production, systems(look), all).stream()
+                .map(lag -> "system " + production.current()
+                        + (lag.last() == null
+                                ? " has no WAL here, elsewhere up to " + lag.newest()
+                                : " ends with " + lag.last() + " here, elsewhere with " + lag.newest()
+                                        + behind(production.among(systems(look)).orElseThrow(), lag.segments())))
                 .toList();
-        return Production.of(lives, null).describe(system);
     }
 
-    private static String behind(Inventory here, WalSegmentName newest) {
-        long segments = here.segmentsBehind(newest);
+    private static String behind(Inventory here, long segments) {
         WalSegmentSize size = here.segmentSize();
         return size == null || segments < 0
                 ? ""

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.WalLag;
 import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
@@ -228,29 +229,21 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
         Optional<Inventory> here = production.among(own.systems());
         Instant settled = seen.by() == Observation.Observer.SERVICE ? seen.now().minus(BETWEEN_LOOKS) : Instant.MAX;
         String hint = "tidemark copy --to " + repository.name();
-        WalSegmentName last = here.map(Inventory::lastSegment).orElse(null);
-        systems.stream()
-                .flatMap(one -> Stream.ofNullable(one.lastSegment()))
-                .max(WalSegmentName::compareTo)
-                .ifPresent(newest -> {
-                    long behind = here.map(one -> one.segmentsBehind(newest)).orElse(-1L);
-                    // One segment may be on its way at this moment.
-                    if (!newest.equals(last)
-                            && behind != 1
-                            && repository
-                                    .window()
-                                    .map(RecoveryWindow::archived)
-                                    .filter(settled::isBefore)
-                                    .isEmpty()) {
-                        found.warn(
-                                Concern.REPOSITORY_BEHIND,
-                                repository + " has WAL of system " + production.current()
-                                        + (last == null ? " not at all" : " up to " + last)
-                                        + ", another repository up to " + newest
-                                        + (behind < 0 ? "" : " (" + Plural.of(behind, "segment") + " behind)"),
-                                hint);
-                    }
-                });
+        boolean isBusy = repository
+                .window()
+                .map(RecoveryWindow::archived)
+                .filter(settled::isBefore)
+                .isPresent();
+        // One segment may be on its way at this moment.
+        WalLag.of(production, own.systems(), systems)
+                .filter(lag -> lag.segments() != 1 && !isBusy)
+                .ifPresent(lag -> found.warn(
+                        Concern.REPOSITORY_BEHIND,
+                        repository + " has WAL of system " + production.current()
+                                + (lag.last() == null ? " not at all" : " up to " + lag.last())
+                                + ", another repository up to " + lag.newest()
+                                + (lag.segments() < 0 ? "" : " (" + Plural.of(lag.segments(), "segment") + " behind)"),
+                        hint));
         systems.stream()
                 .flatMap(one -> one.keptBackups().stream())
                 .filter(backup -> backup.stop().time().isBefore(settled))

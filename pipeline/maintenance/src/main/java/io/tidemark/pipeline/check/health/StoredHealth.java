@@ -5,7 +5,6 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.damage.NeededWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
@@ -105,7 +104,7 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                             + " stored a second time (.again.), because their names are held by damaged or forged objects",
                     "somebody else is writing there, or its disk fails; the second objects are read instead");
         }
-        NeededWal needed = new NeededWal(backups(system), system.expiredWal());
+        NeededWal needed = new NeededWal(system.completeBackups(), system.expiredWal());
         List<Gap> gaps = timeline.gaps().stream()
                 .filter(gap -> !outlook.missing().contains(gap.first()) && needed.has(gap.last()))
                 .toList();
@@ -123,7 +122,7 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
     private void judgeRivals(Inventory system) {
         for (RivalWal rivals : system.rivalWal()) {
             String text = repository + ": " + text(rivals, system.segmentSize());
-            List<Header> backups = backups(system);
+            List<Header> backups = system.completeBackups();
             if (isOnTheWay(system, rivals)) {
                 found.fail(Concern.CONFLICTING_WAL, FailureKind.INTEGRITY, text, BRANCHES);
             } else if (!backups.isEmpty() && backups.stream().noneMatch(backup -> beginsBefore(backup, rivals))) {
@@ -141,14 +140,6 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
         }
     }
 
-    private static List<Header> backups(Inventory system) {
-        return system.backups().stream()
-                .filter(one -> one.state() == State.COMPLETE)
-                .map(Backup::header)
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
     private static boolean beginsBefore(Header backup, RivalWal rivals) {
         WalSegmentSize size = backup.cluster().segmentSize();
         return backup.timeline().compareTo(rivals.timeline()) <= 0
@@ -163,7 +154,7 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
     private static boolean isOnTheWay(Inventory system, RivalWal rivals) {
         Optional<TimelineId> newest =
                 system.timelines().stream().map(RootInfo.Timeline::timeline).max(Comparator.naturalOrder());
-        Optional<Header> backup = backups(system).stream()
+        Optional<Header> backup = system.completeBackups().stream()
                 .max(Comparator.comparing(Header::timeline)
                         .thenComparing(header -> header.start().lsn()));
         if (newest.isEmpty() || !newest.get().equals(rivals.timeline()) || backup.isEmpty()) {

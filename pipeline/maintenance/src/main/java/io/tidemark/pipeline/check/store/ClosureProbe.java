@@ -65,9 +65,8 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
     /** Reports only how far the WAL reaches. Whether it has gaps after a backup is checked in {@code check.health}. */
     private void sound(ProbeReport report, RootInfo info) {
         long backups = info.systems().stream()
-                .flatMap(system -> system.backups().stream())
-                .filter(backup -> backup.state() == State.COMPLETE)
-                .count();
+                .mapToLong(system -> system.completeBackups().size())
+                .sum();
         report.ok(checked + ": "
                 + (backups == 0
                         ? "no backup yet"

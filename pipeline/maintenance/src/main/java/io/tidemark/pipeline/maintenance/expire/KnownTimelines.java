@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static java.util.Objects.requireNonNull;
-
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -77,10 +75,7 @@ record KnownTimelines(
     }
 
     private static Optional<SystemModels> models(Inventory system, RecoveryReader reader) {
-        List<Header> complete = system.backups().stream()
-                .filter(backup -> backup.state() == RootInfo.State.COMPLETE)
-                .map(backup -> requireNonNull(backup.header()))
-                .toList();
+        List<Header> complete = system.completeBackups();
         return complete.stream()
                 .findFirst()
                 .map(any -> any.cluster().segmentSize())

@@ -8,7 +8,6 @@ import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.catalog.needs.SystemTimeline;
 import io.tidemark.pipeline.catalog.needs.WalStretch;
 import io.tidemark.pipeline.catalog.needs.WindowNeeds;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which backups and which WAL a policy keeps, and why.
@@ -24,15 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param verdicts one for each backup, the oldest first
  * @param wal the parts of WAL that are kept; they may overlap
  * @param decided the timelines that this decision covers; all WAL of other timelines is kept
- * @param anyMomentSince every moment since this time can be recovered if its WAL exists; null if there is no backup
- * @param window the timelines of those moments, each with the backup at which the rules let it begin
+ * @param window the timelines of the recovery window, each with the backup at which the rules let it begin
  */
 public record RetentionDecision(
-        List<Verdict> verdicts,
-        List<WalStretch> wal,
-        Set<SystemTimeline> decided,
-        @Nullable Instant anyMomentSince,
-        List<WindowNeeds.Base> window) {
+        List<Verdict> verdicts, List<WalStretch> wal, Set<SystemTimeline> decided, List<WindowNeeds.Base> window) {
 
     /**
      * The decision about one backup.
@@ -55,7 +48,7 @@ public record RetentionDecision(
     public static RetentionDecision keepingAll(List<DatedBackup> backups, String why) {
         Reasons reasons = new Reasons(backups);
         backups.forEach(backup -> reasons.add(backup, why));
-        return new RetentionDecision(reasons.verdicts(), List.of(), Set.of(), null, List.of());
+        return new RetentionDecision(reasons.verdicts(), List.of(), Set.of(), List.of());
     }
 
     /**
@@ -87,7 +80,6 @@ public record RetentionDecision(
                         .toList(),
                 Stream.concat(wal.stream(), more.stream()).distinct().toList(),
                 decided,
-                anyMomentSince,
                 window);
     }
 
@@ -121,7 +113,6 @@ public record RetentionDecision(
                         .toList(),
                 both,
                 decided,
-                anyMomentSince,
                 Stream.concat(window.stream(), other.window.stream()).distinct().toList());
     }
 }

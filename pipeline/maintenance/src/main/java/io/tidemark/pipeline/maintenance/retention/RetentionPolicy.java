@@ -93,13 +93,11 @@ public final class RetentionPolicy {
         Instant begin = keepByTime(counted, reasons);
         List<WindowNeeds.Base> window = new WindowNeeds(begin, counted, timelines, production).bases();
         List<WalStretch> wal = new ArrayList<>();
-        Instant since = begin;
         for (WindowNeeds.Base base : window) {
             base.backups()
                     .forEach(backup ->
                             reasons.add(backup, "recovery to moments since " + words(begin) + " begins with it"));
             wal.addAll(WindowNeeds.wal(base));
-            since = later(since, base);
         }
         for (DatedBackup backup : backups) {
             if (backup.held()) {
@@ -109,7 +107,7 @@ public final class RetentionPolicy {
                 wal.addAll(ownWal(backup, timelines));
             }
         }
-        return new RetentionDecision(reasons.verdicts(), wal, decided(backups, timelines, doubtful), since, window);
+        return new RetentionDecision(reasons.verdicts(), wal, decided(backups, timelines, doubtful), window);
     }
 
     /**
@@ -243,14 +241,6 @@ public final class RetentionPolicy {
                 : Duration.between(counted.get(count - 3).stopped(), second);
         boolean broken = gap.compareTo(length) > 0 && gap.compareTo(usual.plus(usual)) > 0;
         return (broken ? second : newest).minus(length);
-    }
-
-    private static @Nullable Instant later(@Nullable Instant since, WindowNeeds.Base base) {
-        if (since == null || base.backups().isEmpty()) {
-            return null;
-        }
-        Instant first = base.backups().get(0).stopped();
-        return first.isAfter(since) ? first : since;
     }
 
     private static Set<SystemTimeline> decided(

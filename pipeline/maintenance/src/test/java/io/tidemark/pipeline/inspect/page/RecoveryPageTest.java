@@ -2,6 +2,7 @@ package io.tidemark.pipeline.inspect.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
@@ -65,6 +66,42 @@ final class RecoveryPageTest {
                         "2026-11-06 21:40:00 to2026-11-07 13:05:00gap1 segment of WAL missing: 0000000100000012000000A4",
                         "2026-11-16 11:00:00key rotationto principal key shop-2026-11 of vault, node db2",
                         "2026-11-22 02:14:00backupfull, 20261122T021400Z-a1b2c3");
+    }
+
+    @Test
+    void walAfterTheLastCommit_isNotDrawnAsUnreachable() throws Exception {
+        Instant from = SampleMap.at("20T02:00");
+        Instant commit = SampleMap.at("21T02:00");
+        RecoveryMap.Span window = new RecoveryMap.Span(from, commit);
+        RecoveryMap.Lane lane = new RecoveryMap.Lane(
+                SampleMap.SYSTEM,
+                TimelineId.FIRST,
+                null,
+                from,
+                commit,
+                List.of(window),
+                List.of(),
+                List.of(),
+                List.of(SampleMap.point("22T02:00", "a day later")),
+                List.of());
+
+        Document page = parsed(RecoveryPage.file(
+                List.of(new RepositoryMap("shop", "nas", "tidemark", SampleMap.map(List.of(lane), window), null))));
+
+        Element restorable = first(page, "rect", "good");
+        assertThat(number(first(page, "line", "life"), "x2"))
+                .isLessThanOrEqualTo(number(restorable, "x") + number(restorable, "width"));
+    }
+
+    private static Element first(Document page, String name, String kind) {
+        return all(page, name).stream()
+                .filter(one -> one.getAttribute("class").equals(kind))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static double number(Element element, String attribute) {
+        return Double.parseDouble(element.getAttribute(attribute));
     }
 
     @Test

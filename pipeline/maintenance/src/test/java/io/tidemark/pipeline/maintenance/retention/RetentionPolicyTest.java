@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.catalog.needs.WindowNeeds;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Verdict;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -106,7 +107,9 @@ final class RetentionPolicyTest {
         assertThat(needs(decision, third.redo().plus(-2), third.redo())).isFalse();
         assertThat(needs(decision, third.stop().plus(100), third.stop().plus(101)))
                 .isTrue();
-        assertThat(decision.anyMomentSince()).isEqualTo(third.stopped());
+        assertThat(decision.window())
+                .singleElement()
+                .satisfies(base -> assertThat(base.backups()).containsExactly(third));
     }
 
     private static boolean needs(RetentionDecision decision, Lsn start, Lsn end) {
@@ -254,7 +257,7 @@ final class RetentionPolicyTest {
 
         assertThat(decision.needsWal(upgraded, TimelineId.FIRST, new Lsn(1), new Lsn(2)))
                 .isTrue();
-        assertThat(decision.anyMomentSince()).isNull();
+        assertThat(decision.window()).contains(new WindowNeeds.Base(fresh, List.of()));
     }
 
     /**

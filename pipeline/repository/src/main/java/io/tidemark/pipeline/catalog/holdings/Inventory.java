@@ -291,24 +291,6 @@ public final class Inventory {
                 : segments().extent(all.last()).orElseThrow().last();
     }
 
-    /**
-     * Returns how many segments this repository is behind another one.
-     *
-     * @param newest the newest segment of the other repository
-     * @return -1 if this cannot be computed, because the segments are on different timelines or their size is not known
-     */
-    public long segmentsBehind(WalSegmentName newest) {
-        WalSegmentName last = lastSegment();
-        WalSegmentSize known = segmentSize();
-        return known == null
-                        || last == null
-                        || !last.timeline().equals(newest.timeline())
-                        || !last.fits(known)
-                        || !newest.fits(known)
-                ? -1
-                : Long.divideUnsigned(newest.start(known).distanceFrom(last.start(known)), known.bytes());
-    }
-
     /** Returns the timelines that have a history file. */
     public SortedSet<TimelineId> histories() {
         return Collections.unmodifiableSortedSet(wal.get().histories);
@@ -429,5 +411,13 @@ public final class Inventory {
     /** Does the same with another reader of the segments. */
     public ArchivedLog log(StoredSegments reader, WalSegmentSize segmentSize) {
         return new ArchivedLog(objects, reader, segmentSize, new ListedWal(segments(), streamed(), wal.get().versions));
+    }
+
+    /** Returns the complete backups, also those that have expired and are not deleted yet. */
+    public List<Header> completeBackups() {
+        return backups().stream()
+                .filter(backup -> backup.state() == RootInfo.State.COMPLETE)
+                .map(backup -> requireNonNull(backup.header()))
+                .toList();
     }
 }

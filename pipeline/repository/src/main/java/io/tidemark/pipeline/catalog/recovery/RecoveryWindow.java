@@ -50,32 +50,23 @@ public record RecoveryWindow(
 
     /** Returns the same period without gaps, for a caller who knows that nothing is missing. */
     public RecoveryWindow withoutGaps() {
-        return new RecoveryWindow(
-                system,
-                backups,
-                lastBackup,
-                from,
-                until,
-                archived,
-                List.of(),
-                newestWal,
-                segmentSize,
-                damagedObjects,
-                replay,
-                unexamined,
-                damagedRecords);
+        return with(archived, List.of());
     }
 
     /** Returns the same period for a caller who knows that the last segment was written long before it was archived. */
     public RecoveryWindow archived(Instant earlier) {
+        return with(earlier, missing);
+    }
+
+    private RecoveryWindow with(@Nullable Instant ended, List<WalSegmentName> gaps) {
         return new RecoveryWindow(
                 system,
                 backups,
                 lastBackup,
                 from,
                 until,
-                earlier,
-                missing,
+                ended,
+                gaps,
                 newestWal,
                 segmentSize,
                 damagedObjects,
