@@ -7,7 +7,6 @@ import io.tidemark.sinks.StoreUnavailable;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.reactivestreams.Publisher;
@@ -21,12 +20,17 @@ import reactor.util.retry.Retry;
  * object.
  */
 final class Attempts extends Retry {
+    /** Is told before each further attempt. */
+    interface Listener {
+        /** @param failures how many attempts have failed so far */
+        void again(StoreException why, Duration pause, int failures);
+    }
 
     private final String what;
     private final Supplier<RetryPolicy> policy;
     private final RandomGenerator random;
     private final Scheduler timer;
-    private final BiConsumer<StoreException, Duration> listener;
+    private final Listener listener;
     private final long began;
 
     // Written by one attempt and read by the next, perhaps on another thread. Attempts never overlap.
@@ -38,14 +42,8 @@ final class Attempts extends Retry {
     /**
      * @param what the operation, for messages
      * @param policy called for each decision
-     * @param listener called before each further attempt, with the reason and the pause
      */
-    Attempts(
-            String what,
-            Supplier<RetryPolicy> policy,
-            RandomGenerator random,
-            Scheduler timer,
-            BiConsumer<StoreException, Duration> listener) {
+    Attempts(String what, Supplier<RetryPolicy> policy, RandomGenerator random, Scheduler timer, Listener listener) {
         this.what = what;
         this.policy = policy;
         this.random = random;
@@ -93,7 +91,7 @@ final class Attempts extends Retry {
         if (policy.get().deadline().minusNanos(now - since).compareTo(pause) <= 0) {
             return Mono.error(givenUp(failure, now - began));
         }
-        listener.accept(failure, pause);
+        listener.again(failure, pause, failures);
         return Mono.delay(pause, timer);
     }
 

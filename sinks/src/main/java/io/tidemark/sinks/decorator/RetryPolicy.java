@@ -64,8 +64,8 @@ public record RetryPolicy(Duration firstPause, Duration longestPause, Duration d
      * @param timer runs the pauses
      */
     public Retry retry(String what, RandomGenerator random, Scheduler timer) {
-        return Retry.from(failures ->
-                new Attempts(what, () -> this, random, timer, (reason, pause) -> {}).generateCompanion(failures));
+        return Retry.from(failures -> new Attempts(what, () -> this, random, timer, (reason, pause, count) -> {})
+                .generateCompanion(failures));
     }
 
     private static boolean isPositive(Duration duration) {

@@ -12,7 +12,6 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoredObject;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +38,8 @@ import reactor.util.context.Context;
  * store.
  */
 public final class RetryingStore extends ForwardingStore {
+    /** The second attempt may get another connection of the pool that the store has closed too. */
+    private static final int USUAL_CLOSINGS = 2;
 
     private final RetryPolicy policy;
     private final RandomGenerator random;
@@ -241,7 +242,13 @@ public final class RetryingStore extends ForwardingStore {
                 () -> contact == Contact.MADE ? policy : policy.ofFirstContact(),
                 random,
                 timer,
-                (StoreException why, Duration wait) -> listener.retried(operation, why, wait));
+                (why, pause, failures) -> {
+                    if (failures <= USUAL_CLOSINGS && ClosedConnection.hasCaused(why)) {
+                        listener.reconnected(operation, why, pause);
+                    } else {
+                        listener.retried(operation, why, pause);
+                    }
+                });
     }
 
     private void failed(Throwable failure) {

@@ -191,7 +191,7 @@ final class BucketRequests {
      * @param range in the form of the HTTP header; null for the whole object
      */
     Mono<ReadObject> get(String key, String version, @Nullable String range) {
-        return requests.call(
+        return ReadObject.of(transformers -> requests.call(
                 new Request("s3:GetObjectVersion", requests.where(key)),
                 () -> client.getObject(
                         request -> request.bucket(bucket)
@@ -200,7 +200,7 @@ final class BucketRequests {
                                 .range(range)
                                 .requestPayer(requests.payer())
                                 .overrideConfiguration(within(QUICK)),
-                        ReadObject.transformer()));
+                        transformers.get())));
     }
 
     /** Deletes up to a thousand objects. An answer with status 200 names those that were not deleted. */

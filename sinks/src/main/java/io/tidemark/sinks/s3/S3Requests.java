@@ -215,7 +215,7 @@ final class S3Requests {
     /** @param range in the form of the HTTP header; null for the whole object */
     Mono<ReadObject> get(ObjectName name, @Nullable String range) {
         String key = key(name);
-        return call(
+        return ReadObject.of(transformers -> call(
                         asksFor(key),
                         () -> client.getObject(
                                 request -> request.bucket(settings.bucket())
@@ -223,7 +223,7 @@ final class S3Requests {
                                         .range(range)
                                         .requestPayer(payer())
                                         .overrideConfiguration(within(QUICK)),
-                                ReadObject.transformer()))
+                                transformers.get())))
                 .onErrorResume(
                         S3Requests::isForbidden,
                         refused -> requireListed(key, refused)

@@ -13,7 +13,8 @@ public final class CountingLeakDetector<T> extends LeakPresenceDetector<T> {
     @SuppressWarnings("NonFinalStaticField")
     private static volatile ResourceScope scope = new ResourceScope("tests");
 
-    private static final ResourceScope SDK = new ResourceScope("Amazon's SDK");
+    @SuppressWarnings("NonFinalStaticField")
+    private static volatile ResourceScope sdk = new ResourceScope("Amazon's SDK");
 
     public CountingLeakDetector(Class<?> resourceType) {
         super(resourceType);
@@ -31,7 +32,7 @@ public final class CountingLeakDetector<T> extends LeakPresenceDetector<T> {
 
     @Override
     protected ResourceScope currentScope() {
-        return isReceivedBySdk() ? SDK : scope;
+        return isReceivedBySdk() ? sdk : scope;
     }
 
     /**
@@ -43,6 +44,15 @@ public final class CountingLeakDetector<T> extends LeakPresenceDetector<T> {
                 && StackWalker.getInstance()
                         .walk(frames -> frames.limit(16)
                                 .anyMatch(frame -> frame.getMethodName().equals("ioBuffer")));
+    }
+
+    /** Begins anew to count the buffers that the SDK receives. */
+    public static void forgetThoseOfTheSdk() {
+        sdk = new ResourceScope("Amazon's SDK");
+    }
+
+    public static boolean anyOpenInTheSdk() {
+        return sdk.hasOpenResources();
     }
 
     static boolean anyOpen() {

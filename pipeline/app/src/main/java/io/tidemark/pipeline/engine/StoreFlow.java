@@ -87,15 +87,23 @@ final class StoreFlow {
     /** Many requests fail at once while a store is away. All are counted, but the log gets only one of them in a minute. */
     private RetryListener told(String repository, Meter meter) {
         AtomicLong quietUntil = new AtomicLong(Long.MIN_VALUE);
-        return (StoreOperation operation, StoreException why, Duration pause) -> {
-            meter.retried(operation, why, pause);
-            long now = timer.now(TimeUnit.NANOSECONDS);
-            long until = quietUntil.get();
-            if (now >= until && quietUntil.compareAndSet(until, now + QUIET.toNanos())) {
-                events.report(Event.of(StoreEvent.TRIED_AGAIN)
-                        .with("repository", repository)
-                        .with("why", SystemWords.of(why))
-                        .with("pause", pause.toMillis() + "ms"));
+        return new RetryListener() {
+            @Override
+            public void retried(StoreOperation operation, StoreException why, Duration pause) {
+                meter.retried(operation, why, pause);
+                long now = timer.now(TimeUnit.NANOSECONDS);
+                long until = quietUntil.get();
+                if (now >= until && quietUntil.compareAndSet(until, now + QUIET.toNanos())) {
+                    events.report(Event.of(StoreEvent.TRIED_AGAIN)
+                            .with("repository", repository)
+                            .with("why", SystemWords.of(why))
+                            .with("pause", pause.toMillis() + "ms"));
+                }
+            }
+
+            @Override
+            public void reconnected(StoreOperation operation, StoreException why, Duration pause) {
+                meter.retried(operation, why, pause);
             }
         };
     }

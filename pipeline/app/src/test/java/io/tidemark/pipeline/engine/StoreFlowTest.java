@@ -13,12 +13,15 @@ import io.tidemark.sinks.decorator.StoreOperation;
 import io.tidemark.sinks.testing.Fault;
 import io.tidemark.sinks.testing.FaultyStore;
 import io.tidemark.sinks.testing.MemoryStore;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.test.StepVerifier;
 
 /** Which stores get retries, limits and counters. */
@@ -61,6 +64,34 @@ final class StoreFlowTest {
         StepVerifier.create(store.stat(NAME)).verifyComplete();
 
         assertThat(flow.meters().get("paris").of(StoreOperation.STAT).retries()).isEqualTo(3);
+        assertThat(events).hasSize(1);
+    }
+
+    /** MinIO closes the connection after it has refused a put, and any server may close one that was idle. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "The connection was closed during the request. The request will usually succeed on a retry",
+                "Broken pipe",
+                "recvAddress(..) failed: Connection reset by peer",
+                "HTTP/1.1 header parser received no bytes"
+            })
+    void connectionThatTheStoreHasClosed_isCounted_andToldOnlyIfThatGoesOn(String words) {
+        StoreUnavailable closed = new StoreUnavailable("no answer", new IllegalStateException(new IOException(words)));
+        ObjectStore store = flow.around(
+                "paris",
+                "prod",
+                far(
+                        Fault.stat().untilAfter(2).fails(closed),
+                        Fault.delete().untilAfter(3).fails(closed)));
+
+        StepVerifier.create(store.stat(NAME)).verifyComplete();
+
+        assertThat(flow.meters().get("paris").of(StoreOperation.STAT).retries()).isEqualTo(2);
+        assertThat(events).isEmpty();
+
+        StepVerifier.create(store.delete(NAME)).verifyComplete();
+
         assertThat(events).hasSize(1);
     }
 

@@ -1,0 +1,88 @@
+package io.tidemark.sinks.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.tidemark.sinks.ByteRange;
+import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.testing.CountingLeakDetector;
+import io.tidemark.sinks.testing.s3.ScriptedS3;
+import io.tidemark.sinks.upload.PartMemory;
+import io.tidemark.sinks.upload.PartPlan;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
+
+/** A reader may lose interest while the answer is on its way, for example because another repository was faster. */
+final class CancelledGetTest {
+    private static final ObjectName NAME = ObjectName.of("small");
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private volatile Sinks.Empty<Void> answered = Sinks.empty();
+
+    /** The SDK's event loop hands a task over when an answer has arrived. */
+    private final Scheduler files = Schedulers.fromExecutor(task -> {
+        if (Thread.currentThread().getName().startsWith("aws-java-sdk-NettyEventLoop")) {
+            var unused = answered.tryEmitEmpty();
+        }
+        Schedulers.boundedElastic().schedule(task);
+    });
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void answerThatNobodyReads_leavesNoBuffer(boolean ofARange) {
+        try (ScriptedS3 server = ScriptedS3.playing();
+                S3Connection connection = connected(server)) {
+            S3Store store = connection.store("prod");
+            store.putIfAbsent(NAME, ObjectBody.of(new byte[100])).then().block(LIMIT);
+            CountingLeakDetector.forgetThoseOfTheSdk();
+
+            // The body does not always arrive together with the head.
+            for (int i = 0; i < 20; i++) {
+                answered = Sinks.empty();
+                (ofARange ? store.get(NAME, new ByteRange(1, 50)) : store.get(NAME))
+                        .doOnNext(ByteBuf::release)
+                        .takeUntilOther(answered.asMono())
+                        .then()
+                        .block(LIMIT);
+            }
+
+            assertThat(Flux.interval(Duration.ofMillis(10))
+                            .onBackpressureDrop()
+                            .take(LIMIT)
+                            .any(tick -> !CountingLeakDetector.anyOpenInTheSdk())
+                            .block())
+                    .as("the SDK has released what it has received")
+                    .isTrue();
+        }
+    }
+
+    private S3Connection connected(ScriptedS3 server) {
+        return S3Connection.open(
+                new S3Settings(
+                        ScriptedS3.BUCKET,
+                        "p/",
+                        "eu-west-3",
+                        server.endpoint(),
+                        S3Settings.Addressing.PATH,
+                        null,
+                        WriteOptions.PLAIN,
+                        S3Settings.Payer.OWNER,
+                        PartPlan.LEAST_PART),
+                new S3Credentials.Given("a test", () -> new S3Credentials.KeyPair("AKIATEST", "secret")),
+                new S3Connection.Tools(
+                        new PartMemory(PartPlan.GREATEST_PART),
+                        files,
+                        () -> Retry.max(0),
+                        Clock.systemUTC(),
+                        file -> List.of()));
+    }
+}
