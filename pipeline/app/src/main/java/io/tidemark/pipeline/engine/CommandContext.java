@@ -133,6 +133,16 @@ public final class CommandContext {
         return known;
     }
 
+    /** Lets a command that needs no settings go on without the default file, if this user cannot use that. */
+    public void doWithoutUnreadableDefault() {
+        Map<String, String> environment = engine.environment();
+        if (effective == null && ConfigurationReader.isDefaultUnusable(options().config(), environment)) {
+            Path file = ConfigurationReader.file(null, Map.of(), workingDirectory());
+            console().remark("going on without " + file + ", which this user cannot use");
+            effective = ConfigurationReader.read("/dev/null", options().set(), environment, workingDirectory());
+        }
+    }
+
     public Configuration configuration() {
         return effective().configuration();
     }

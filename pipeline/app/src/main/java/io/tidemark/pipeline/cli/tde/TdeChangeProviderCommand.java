@@ -76,6 +76,7 @@ final class TdeChangeProviderCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
+        context.doWithoutUnreadableDefault();
         Path data = context.workingDirectory().resolve(directory).normalize();
         Request request = new Request(database, name, type(), options());
         ProviderChange change = ProviderChange.plan(data, request);

@@ -48,6 +48,7 @@ final class TdeChecksumsCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
+        keys.prepare(context);
         Path data = context.workingDirectory().resolve(directory).normalize();
         RelationCheck check =
                 new RelationCheck(data, context.configuration().limits().workers(), context.files());

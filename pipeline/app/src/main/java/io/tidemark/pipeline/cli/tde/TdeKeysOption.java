@@ -36,7 +36,15 @@ final class TdeKeysOption {
     }
 
     PrincipalKeys principals(CommandContext context, @Nullable Path dataDirectory) {
+        prepare(context);
         return context.principalKeys(standIns(context.workingDirectory()), dataDirectory);
+    }
+
+    /** Call this before the configuration is read. Only {@code --key-provider} cannot do without it. */
+    void prepare(CommandContext context) {
+        if (providers.isEmpty()) {
+            context.doWithoutUnreadableDefault();
+        }
     }
 
     private StandIns standIns(Path workingDirectory) {

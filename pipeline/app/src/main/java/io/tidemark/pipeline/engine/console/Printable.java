@@ -7,7 +7,12 @@ package io.tidemark.pipeline.engine.console;
 public final class Printable {
     private Printable() {}
 
+    /** The hint on the second line of an error's message becomes its next sentence. */
     public static String of(String text) {
+        return escaped(text.replace("\nHINT: ", ". HINT: "));
+    }
+
+    private static String escaped(String text) {
         StringBuilder result = null;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -49,6 +49,19 @@ final class ConsoleTextTest {
     }
 
     @Test
+    void hintsInALoggedError_stayOnItsLine_asSentences() {
+        StderrEvents events = new StderrEvents(console(Sink.OTHER, Verbosity.NORMAL));
+
+        events.report(Event.of(LAGS).because(new UsageError("a: refused\nHINT: ask; b: gone\nHINT: mount it")));
+
+        assertThat(text())
+                .isEqualTo(
+                        "tidemark: warning: repository lags why=a: refused. HINT: ask; b: gone. HINT: mount it (TM-TST-002)\n");
+        assertThat(ErrorText.of(new UsageError("a: refused\nHINT: ask; b: gone\nHINT: mount it")))
+                .isEqualTo("tidemark: a: refused\nHINT: ask; b: gone. HINT: mount it");
+    }
+
+    @Test
     void quiet_leavesWarnings() {
         StderrEvents events = new StderrEvents(console(Sink.OTHER, Verbosity.QUIET));
 

@@ -85,6 +85,18 @@ public final class ConfigurationReader {
         return named.isEmpty() ? DEFAULT_FILE : workingDirectory.resolve(named);
     }
 
+    /** Whether no file is named, and the default one exists but this user cannot read it or must not trust it. Blocks. */
+    public static boolean isDefaultUnusable(@Nullable String config, Map<String, String> environment) {
+        try {
+            if (named(config, environment).isEmpty()) {
+                var unused = readFile(null, Map.of(), DEFAULT_FILE);
+            }
+            return false;
+        } catch (UsageError unusable) {
+            return true;
+        }
+    }
+
     private static String named(@Nullable String config, Map<String, String> environment) {
         return config != null ? config : environment.getOrDefault("TIDEMARK_CONFIG", "");
     }
