@@ -33,7 +33,7 @@ final class ProxyTest {
                 Emulator azure = Emulator.azurite(directory);
                 ScriptedHttp google = new ScriptedHttp(new ScriptedGcs(), loopback.tls());
                 ScriptedS3 s3 = ScriptedS3.playing();
-                Cluster cluster = new Cluster(environment, 17, List.of("azure", "google", "s3"))) {
+                Cluster cluster = new Cluster(environment, 17, List.of("azure", "google", "s3")).warningOnlyOf()) {
             azure.newContainer("backups");
             Path key = file(cluster, "key", Emulator.AZURE_KEY);
             cluster.inPlace(

@@ -60,6 +60,7 @@ public final class Cluster implements AutoCloseable {
     private @Nullable PgTde tde;
     private boolean keysLater;
     private boolean hasTestClock;
+    private @Nullable Warnings warnings;
 
     /** @param repositories names of the repositories; a {@code ?} after a name makes it optional */
     public Cluster(TestEnvironment environment, int major, List<String> repositories) {
@@ -130,6 +131,16 @@ public final class Cluster implements AutoCloseable {
     /** Keeps pg_tde out even if all other clusters run it, for tests that lay recorded files of pg_tde into a plain server. */
     public Cluster withoutPgTde() {
         tde = null;
+        return this;
+    }
+
+    /**
+     * Makes {@link #close} fail if a command of {@link #run} or a server's log has a warning or an error of Tidemark.
+     *
+     * @param expected a line may appear if it has one of these texts, such as a code
+     */
+    public Cluster warningOnlyOf(String... expected) {
+        warnings = new Warnings(List.of(expected));
         return this;
     }
 
@@ -433,6 +444,9 @@ public final class Cluster implements AutoCloseable {
             throw new AssertionError(
                     "tidemark " + verb + " ended with exit code " + outcome.exit() + "\n" + outcome.said());
         }
+        if (warnings != null) {
+            warnings.read(verb, outcome.said());
+        }
         return outcome;
     }
 
@@ -713,7 +727,15 @@ public final class Cluster implements AutoCloseable {
         servers.forEach(PostgresServer::close);
         killDaemons();
         killProcesses(List.of("receive"));
+        Warnings seen = warnings;
+        warnings = null;
+        if (seen != null) {
+            seen.readLogs(directory.resolve("log"));
+        }
         ScratchDirectory.delete(directory);
+        if (seen != null) {
+            seen.requireNone();
+        }
     }
 
     /**

@@ -30,7 +30,7 @@ final class PointInTimeTest {
     private int restored;
 
     PointInTimeTest(TestEnvironment environment) {
-        cluster = Cluster.of(environment);
+        cluster = Cluster.of(environment).warningOnlyOf();
     }
 
     /** Takes a backup after 100 of 260 commits. The target is commit 180, in the middle of a segment. */

@@ -59,7 +59,12 @@ public final class SignedRequests {
      */
     public HttpResponse<String> send(
             String method, String path, Map<String, String> query, Map<String, String> headers, String body) {
-        byte[] content = body.getBytes(StandardCharsets.UTF_8);
+        return send(method, path, query, headers, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Does the same with any bytes. */
+    HttpResponse<String> send(
+            String method, String path, Map<String, String> query, Map<String, String> headers, byte[] content) {
         String time = TIME.format(Instant.now());
         String encodedQuery = new TreeMap<>(query)
                 .entrySet().stream()

@@ -1,0 +1,56 @@
+package io.tidemark.it.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Collects what Tidemark and its libraries warn of during a scenario. PostgreSQL's own warnings do not count. */
+final class Warnings {
+    /** A line of the log, of archive_command or of a report, and what Java and Netty print by themselves. */
+    private static final Pattern WARNING =
+            Pattern.compile("^\\d{4}-\\S+T\\S+ (WARN|ERROR) |tidemark: (warning|error): |^ *(WARN|FAIL) "
+                    + "|^WARNING: |^SLF4J|VM warning: |^Exception in thread |LEAK: ");
+
+    /** No scenario may expect this: it is a fault of the text. */
+    private static final String ESCAPED_HINT = "\\u000aHINT";
+
+    private final List<String> expected;
+    private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
+
+    /** @param expected a warning may appear if its line has one of these texts, such as a code */
+    Warnings(List<String> expected) {
+        this.expected = expected;
+    }
+
+    void read(String source, String text) {
+        text.lines()
+                .filter(line -> line.contains(ESCAPED_HINT)
+                        || WARNING.matcher(line).find() && expected.stream().noneMatch(line::contains))
+                .forEach(line -> unexpected.add(source + ": " + line));
+    }
+
+    /** Reads the files in a directory whose names end with {@code .log}. */
+    void readLogs(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path log :
+                    files.filter(file -> file.toString().endsWith(".log")).toList()) {
+                read(log.getFileName().toString(), Files.readString(log, StandardCharsets.ISO_8859_1));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void requireNone() {
+        if (!unexpected.isEmpty()) {
+            throw new AssertionError("warnings that the scenario does not expect:\n" + String.join("\n", unexpected));
+        }
+    }
+}
