@@ -3,6 +3,7 @@ package io.tidemark.pipeline.postgres;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.conninfo.HostAddress;
 import io.tidemark.pipeline.postgres.conninfo.TlsSettings;
+import io.tidemark.pipeline.postgres.message.ServerErrors;
 import io.tidemark.pipeline.postgres.startup.Login;
 import io.tidemark.pipeline.postgres.startup.SessionStart;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
@@ -145,6 +146,7 @@ public final class PostgresClient {
                     .flatMap(wire -> start.on(wire).flatMap(parameters -> {
                         Mono<PostgresConnection> session = Mono.fromCallable(() -> {
                             ServerFacts server = ServerFacts.of(wire.where(), parameters);
+                            requireOwnSession(server, first);
                             target.refusal(server).ifPresent(refusal -> {
                                 throw refusal;
                             });
@@ -217,6 +219,19 @@ public final class PostgresClient {
             List<InetAddress> addresses, @Nullable TlsClient tls) {
         Found withoutFirst() {
             return new Found(addresses.subList(1, addresses.size()), tls);
+        }
+    }
+
+    /**
+     * Fails before the first statement if a pooler has dropped our settings: they keep our SQL safe, and what we set afterwards would
+     * stay in a session that others use. PostgreSQL reports DateStyle in its own spelling, and PgBouncer sends ours back.
+     */
+    private static void requireOwnSession(ServerFacts server, Map<String, String> sent) {
+        String style = sent.get("datestyle");
+        if (style != null && style.equals(server.parameters().get("DateStyle"))) {
+            throw new PostgresFailed(
+                    server.where() + " has not passed the settings of the session on to PostgreSQL",
+                    ServerErrors.POOLER);
         }
     }
 

@@ -23,6 +23,7 @@ public final class SessionSettings {
             Map.entry("transform_null_equals", "off"),
             Map.entry("array_nulls", "on"),
             Map.entry("quote_all_identifiers", "off"),
+            // Without the blank that PostgreSQL adds, by which PostgresClient tells it from a pooler.
             Map.entry("datestyle", "ISO,MDY"),
             Map.entry("intervalstyle", "postgres"),
             Map.entry("extra_float_digits", "3"),

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.SystemIdentification;
+import io.tidemark.pipeline.postgres.message.ServerErrors;
 import reactor.core.publisher.Mono;
 
 /**
@@ -51,7 +52,8 @@ public record ReplicationProbe(ServerAccess access, Mono<ServerState> server) im
     static Finding refused(ServerState state, PostgresFailed refused) {
         Finding told = Finding.failed(NAME, refused);
         // Without an SQLSTATE, the refusal did not come from the server.
-        return refused.sqlState().isEmpty() && told.hint() != null ? told : told.withHint(hint(state, refused));
+        boolean isNotTheServers = refused.sqlState().isEmpty() || ServerErrors.POOLER.equals(told.hint());
+        return isNotTheServers && told.hint() != null ? told : told.withHint(hint(state, refused));
     }
 
     /** Chooses the hint by the SQLSTATE, if there is one. Source: PostgreSQL 17, Appendix A. */

@@ -14,6 +14,14 @@ public final class ServerErrors {
     /** Used in hints if the server's message names no role. */
     private static final String ROLE = "tidemark";
 
+    /** What to do if {@code connection} leads to a pooler. */
+    public static final String POOLER =
+            "a connection pooler such as PgBouncer is the likely cause. Tidemark needs sessions of its own and replication"
+                    + " connections: give it the host and port of the PostgreSQL server itself";
+
+    private static final Pattern REPLICATION_COMMAND =
+            Pattern.compile("IDENTIFY_SYSTEM|BASE_BACKUP|TIMELINE_HISTORY|START_REPLICATION|_REPLICATION_SLOT");
+
     private ServerErrors() {}
 
     /** @param attempted what was tried, on which server */
@@ -31,6 +39,10 @@ public final class ServerErrors {
             case "28P01" ->
                 "the password is wrong, or the role has none: see the password file (~/.pgpass, passfile=; a colon"
                         + " in a password is written \\: there) or PGPASSWORD, and pg_hba.conf for the method that is asked for";
+            // PgBouncer gives this code to all its errors. PostgreSQL has it for broken messages only.
+            case "08P01" -> POOLER;
+            // The parameter "replication" was dropped on the way, so the server takes the command for SQL.
+            case "42601" -> REPLICATION_COMMAND.matcher(error.message()).find() ? POOLER : null;
             case "28000" -> authorization(error.message());
             case "42501" -> privilege(error.message());
             case "3D000" -> "name a database that exists: dbname=postgres";
