@@ -8,6 +8,7 @@ import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.postgres.ServerUnit;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import java.io.IOException;
@@ -123,12 +124,17 @@ public record LocalServer(Path dataDirectory, String connection) {
 
     /** Returns the command that restarts the server. */
     public String restartCommand() {
+        return restartCommand(ServerUnit.onThisHost());
+    }
+
+    String restartCommand(ServerUnit unit) {
         if (isUnderPatroni()) {
             return "patronictl restart CLUSTER";
         }
         return new StartCommand(Path.of("/etc/postgresql"))
                 .debian(dataDirectory)
                 .map(start -> "sudo " + String.join(" ", start.subList(0, start.size() - 1)) + " restart")
+                .or(() -> unit.command("restart", dataDirectory))
                 .orElseGet(() -> "pg_ctl restart -D " + ShellWord.of(dataDirectory.toString()));
     }
 }

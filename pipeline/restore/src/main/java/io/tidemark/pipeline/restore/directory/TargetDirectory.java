@@ -6,6 +6,7 @@ import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.postgres.ServerUnit;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -186,7 +187,11 @@ public final class TargetDirectory {
         if (signs.verdict() == ServerSigns.Verdict.RUNS) {
             throw new RefusedForSafety(
                     signs.why(),
-                    "stop it first (as root: systemctl stop postgresql), or restore into another directory");
+                    "stop it first ("
+                            + ServerUnit.onThisHost()
+                                    .command("stop", directory)
+                                    .orElse("as root: systemctl stop postgresql")
+                            + "), or restore into another directory");
         }
         if (signs.verdict() == ServerSigns.Verdict.MAY_RUN && !old.allows(OldCluster.Consent.ASSUME_STOPPED)) {
             throw new RefusedForSafety(
