@@ -98,12 +98,48 @@ final class LostDebianHostTest {
             sh("pg_ctlcluster " + cluster + " stop && tidemark restore --in-place --start");
             assertThat(sh("psql -XAt -c 'SELECT count(*) FROM t'")).isEqualTo("4\n");
             assertThat(Path.of(data, "postgresql.auto.conf")).content().doesNotContain("max_connections");
+
+            copyBeside(version);
         } finally {
+            programs.run(
+                    List.of("sh", "-c", "pg_ctlcluster " + version + " copy stop -m immediate"),
+                    root,
+                    Duration.ofMinutes(1));
             programs.run(
                     List.of("sh", "-c", "pg_ctlcluster " + cluster + " stop -m immediate"),
                     root,
                     Duration.ofMinutes(1));
         }
+    }
+
+    /** The stopped cluster {@code other} has the usual port of copies, and the origin's port is also in its postgresql.auto.conf. */
+    private void copyBeside(String version) {
+        sh("""
+                mkdir etc/%1$s/other etc/%1$s/copy && ln -s $HOME/copy.log etc/%1$s/copy/log
+                echo 'port = 5433' > etc/%1$s/other/postgresql.conf
+                psql -X -c 'ALTER SYSTEM SET port = 53099'
+                tidemark backup
+                """.formatted(version));
+        Path data = root.resolve("lib/" + version + "/copy");
+        Path etc = root.resolve("etc/" + version + "/copy");
+        String restore = "tidemark restore --with-config --start --to " + data;
+
+        String refused = sh(restore + " --port 53098 2>&1 || echo exit $?");
+        assertThat(refused).contains("--port has no meaning here", "exit 2");
+        assertThat(data).doesNotExist();
+        assertThat(etc.resolve("postgresql.conf")).doesNotExist();
+
+        String said = sh(restore);
+        String port = sh("sed -n 4p " + data + "/postmaster.pid").strip();
+        assertThat(port).isNotIn("5433", "53099");
+        assertThat(said).contains("the copy gets port " + port).doesNotContain("data_directory");
+        assertThat(etc.resolve("start.conf")).content().endsWith("\nmanual\n");
+        assertThat(sh("psql -XAt -p " + port + " -c 'SELECT count(*) FROM t'")).isEqualTo("4\n");
+
+        // The same command finds its own files, and leaves the administrator's choice alone.
+        sh("pg_ctlcluster %s copy stop && rm -r %s && echo auto > %s/start.conf".formatted(version, data, etc));
+        assertThat(sh("tidemark restore --with-config --dry-run --to " + data))
+                .contains("the copy gets port " + port, "starts it at boot");
     }
 
     /** Returns the recovery sheet. */

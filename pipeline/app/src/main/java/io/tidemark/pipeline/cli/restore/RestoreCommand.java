@@ -155,6 +155,7 @@ public final class RestoreCommand implements Verb {
                             yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
             RestorePlan plan = operation.plan(
                     point == null ? following(context, operation, request) : RestoreOperation.before(point, request));
+            plan = starting.noted(context, plan);
             // At the end of the WAL, the origin itself has the invalid database, and the plan only notes it.
             if (!allowInvalidDatabase && plan.request().goal().target().kind() != RecoveryTarget.Kind.LATEST) {
                 plan.draft().stop().requireValidDatabases();

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.start.HostNeeds;
 import io.tidemark.pipeline.restore.start.Recovered;
 import io.tidemark.pipeline.restore.start.RecoveryWatch;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
@@ -16,6 +17,7 @@ import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,8 @@ import picocli.CommandLine.Option;
 final class StartOptions {
     @Option(
             names = "--start",
-            description = "Start the server, show its replay, and end with 0 only when it has reached the target.")
+            description =
+                    "Start the server, show its replay, and end with 0 only when it has reached the target and no database is found unusable.")
     boolean start;
 
     @Option(
@@ -73,16 +76,26 @@ final class StartOptions {
         if (port != null && (port < 1 || port > 65_535)) {
             throw new UsageError("--port " + port + ", expected 1 to 65535");
         }
-        ClusterSettings cluster = context.cluster();
-        Path here = context.workingDirectory();
-        Path chosen = programs == null ? cluster.rehearsal().programs() : OptionText.path("--pg-bin", here, programs);
         return new ServerStart(
                 command,
-                new ServerPrograms(
-                        chosen, cluster.dataDirectory(), System.getenv().getOrDefault("PATH", "")),
+                programs(context),
                 port,
-                log == null ? null : OptionText.path("--log", here, log),
+                log == null ? null : OptionText.path("--log", context.workingDirectory(), log),
                 briefly ? ServerStart.Stay.UNTIL_PROMOTED : ServerStart.Stay.RUNNING);
+    }
+
+    private ServerPrograms programs(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
+        Path chosen = programs == null
+                ? cluster.rehearsal().programs()
+                : OptionText.path("--pg-bin", context.workingDirectory(), programs);
+        return new ServerPrograms(
+                chosen, cluster.dataDirectory(), System.getenv().getOrDefault("PATH", ""));
+    }
+
+    /** Returns the plan with notes on the server that will run, with or without {@code --start}. */
+    RestorePlan noted(CommandContext context, RestorePlan plan) {
+        return HostNeeds.noted(plan, programs(context), context.cpu());
     }
 
     /** Starts the server, and shows the progress of its recovery. */
@@ -96,7 +109,7 @@ final class StartOptions {
 
     List<String> lines(ServerStart.Started started) {
         Recovered recovered = started.recovered();
-        return List.of(
+        List<String> lines = new ArrayList<>(List.of(
                 "recovered   to the target, " + recovered.end() + ": " + Amounts.size(recovered.walBytes())
                         + " of WAL in " + Amounts.time(Duration.ofMillis(recovered.millis() + 500)),
                 briefly
@@ -105,6 +118,8 @@ final class StartOptions {
                                 + (recovered.timeline() == null
                                         ? ", paused and read-only until SELECT pg_catalog.pg_wal_replay_resume()"
                                         : ", read-write on timeline " + recovered.timeline())
-                                + "; its output goes to " + started.log());
+                                + "; its output goes to " + started.log()));
+        started.notes().forEach(note -> lines.add("note        " + note));
+        return lines;
     }
 }

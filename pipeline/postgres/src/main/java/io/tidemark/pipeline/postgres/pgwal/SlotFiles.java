@@ -13,14 +13,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Reads from {@code pg_replslot} how much WAL each replication slot keeps. The server writes these files at each checkpoint, so they
  * are compared with the last checkpoint. Source: PostgreSQL 15 to 18, ReplicationSlotOnDisk (slot.c).
  */
-final class SlotFiles {
+public final class SlotFiles {
     private static final int MAGIC = 0x1051CA1;
+    private static final int DATABASE = 80;
     private static final int RESTART_LSN = 96;
 
     private SlotFiles() {}
@@ -55,11 +58,30 @@ final class SlotFiles {
         return restarts;
     }
 
+    /** Returns the names of the logical slots, which are those that belong to a database. Fails if one cannot be read. */
+    public static SortedSet<String> logical(Path dataDirectory) throws IOException {
+        SortedSet<String> names = new TreeSet<>();
+        try (DirectoryStream<Path> slots = Files.newDirectoryStream(dataDirectory.resolve("pg_replslot"), "[!.]*")) {
+            for (Path slot : slots) {
+                String name = String.valueOf(slot.getFileName());
+                if (name.matches(ReplicationSlot.NAME)
+                        && state(slot.resolve("state")).getInt(DATABASE) != 0) {
+                    names.add(name);
+                }
+            }
+        }
+        return names;
+    }
+
     private static Lsn restart(Path file) throws IOException {
+        return new Lsn(state(file).getLong(RESTART_LSN));
+    }
+
+    private static ByteBuffer state(Path file) throws IOException {
         ByteBuffer state = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
         if (state.limit() < RESTART_LSN + Long.BYTES || state.getInt(0) != MAGIC) {
             throw new IOException(file + " is not the state of a replication slot");
         }
-        return new Lsn(state.getLong(RESTART_LSN));
+        return state;
     }
 }

@@ -13,15 +13,17 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the paths in a configuration file to those of the restored server. All other bytes stay. Texts are in Latin-1.
  *
  * @param isCopy whether the origin may run on the same host
+ * @param debianCopy null unless the server is a copy among Debian's clusters
  */
-record AdaptedText(ConfigPlaces places, boolean isCopy) {
+record AdaptedText(
+        ConfigPlaces places, boolean isCopy, @Nullable DebianCopy debianCopy) {
     private static final String OFF = "# by tidemark restore, not for this server: ";
-    private static final String PORT_OF_COPIES = "5433";
 
     /** @param isMissing says which includes are switched off */
     String of(Member file, Predicate<Include> isMissing) {
@@ -73,7 +75,7 @@ record AdaptedText(ConfigPlaces places, boolean isCopy) {
             case "stats_temp_directory" -> places.hasMoved() ? OFF + line : line;
             case "cluster_name" ->
                 isNewOnDebian && isCopy ? changed(line, name, value, DebianClusters.nameOf(places.base(), "/")) : line;
-            case "port" -> isNewOnDebian && isCopy ? changed(line, name, value, PORT_OF_COPIES) : line;
+            case "port" -> debianCopy == null ? line : changed(line, name, value, Integer.toString(debianCopy.port()));
             default ->
                 name.endsWith("_file") || name.endsWith("_dir") || name.endsWith("keyfile")
                         ? withPath(line, name, value)

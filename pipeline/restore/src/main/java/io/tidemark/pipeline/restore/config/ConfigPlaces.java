@@ -47,6 +47,11 @@ record ConfigPlaces(StoredConfiguration stored, Path root, Path base, boolean is
         return requireNonNull(stored.main().get(StoredConfiguration.SETTINGS));
     }
 
+    /** Returns whether {@code postgresql.conf} goes where Debian's tools look for it. */
+    boolean makesDebianCluster() {
+        return isDebian && of(settingsFile()).equals(base.resolve(StoredConfiguration.SETTINGS));
+    }
+
     /** Returns whether the configuration or the data lie elsewhere than on the origin. */
     boolean hasMoved() {
         return !of(settingsFile()).equals(settingsFile()) || !root.equals(stored.dataDirectory());

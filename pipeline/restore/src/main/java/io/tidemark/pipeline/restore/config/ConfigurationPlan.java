@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.config;
 
 import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings the text of {@code postgresql.conf} with all that it includes, as far as that is known; null if only the files in the
  *     data directory count
  * @param settingsFile the restored server's {@code postgresql.conf}; null if the restore does not write one
+ * @param debian null unless the files make the server one of Debian's clusters
  */
 public record ConfigurationPlan(
         Path base,
@@ -29,10 +31,23 @@ public record ConfigurationPlan(
         SortedSet<Path> directories,
         @Nullable String settings,
         @Nullable Path settingsFile,
-        List<String> notes) {
+        List<String> notes,
+        @Nullable Debian debian) {
+    /**
+     * A server that {@code pg_ctlcluster} will start.
+     *
+     * @param overrides for {@code postgresql.auto.conf}, where the origin's port would win over that of a copy
+     */
+    public record Debian(int port, List<ServerSetting> overrides) {}
+
     /** Returns a plan that writes nothing. */
     public static ConfigurationPlan none(Path root) {
-        return new ConfigurationPlan(root, new TreeMap<>(), new TreeSet<>(), null, null, List.of());
+        return new ConfigurationPlan(root, new TreeMap<>(), new TreeSet<>(), null, null, List.of(), null);
+    }
+
+    /** Returns the settings that {@code postgresql.auto.conf} needs for these files to count. */
+    public List<ServerSetting> overrides() {
+        return debian == null ? List.of() : debian.overrides();
     }
 
     /** Returns the names in the data directory that come from this plan alone. */

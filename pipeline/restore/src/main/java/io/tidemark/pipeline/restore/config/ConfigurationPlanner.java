@@ -14,6 +14,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,13 +72,19 @@ public final class ConfigurationPlanner {
             }
             return ConfigurationPlan.none(root);
         }
-        if (!isWanted) {
-            return withoutWriting(known);
-        }
+        return isWanted ? writing(known, autoConf) : withoutWriting(known);
+    }
+
+    private ConfigurationPlan writing(StoredConfiguration known, String autoConf) throws IOException {
         ConfigPlaces places = ConfigPlaces.choose(
                 known, destination, root, survey.header().cluster().postgres(), survey::isAtTop);
         Predicate<Include> isMissing = include -> isMissing(known, include);
-        AdaptedText adapted = new AdaptedText(places, destination.lineage() == Destination.Lineage.COPY);
+        boolean isCopy = destination.lineage() == Destination.Lineage.COPY;
+        String origins = flat(known, places.settingsFile(), Member::text, 0);
+        DebianCopy copy = isCopy && places.makesDebianCluster()
+                ? DebianCopy.of(places, new DebianClusters(destination.config().debian()), port(origins, autoConf))
+                : null;
+        AdaptedText adapted = new AdaptedText(places, isCopy, copy);
         SortedMap<Path, Member> files = new TreeMap<>();
         for (Member file : known.files()) {
             String text = adapted.of(file, isMissing.and(any -> destination.isScratch()));
@@ -92,8 +99,11 @@ public final class ConfigurationPlanner {
                 .filter(directory -> !directory.startsWith(known.dataDirectory()))
                 .map(places::of)
                 .collect(Collectors.toCollection(TreeSet::new));
-        requirePossible(files.values(), places.base());
         String settings = flat(known, places.settingsFile(), file -> adapted.of(file, isMissing), 0);
+        if (copy != null) {
+            notes.add(copy.complete(files, settings));
+        }
+        requirePossible(files.values(), places.base());
         noteMissing(known, isMissing, "");
         noteTls(List.of(settings, autoConf), files.keySet());
         if (!files.isEmpty()) {
@@ -110,7 +120,36 @@ public final class ConfigurationPlanner {
         boolean isNew =
                 known.file(places.settingsFile()).filter(Member::isInBackup).isEmpty();
         return new ConfigurationPlan(
-                places.base(), files, directories, settings, isNew ? places.of(places.settingsFile()) : null, notes);
+                places.base(),
+                files,
+                directories,
+                settings,
+                isNew ? places.of(places.settingsFile()) : null,
+                notes,
+                places.makesDebianCluster() ? debian(copy, settings, autoConf) : null);
+    }
+
+    /** Returns null if {@code pg_ctlcluster} cannot find the data directory. */
+    private static ConfigurationPlan.@Nullable Debian debian(
+            @Nullable DebianCopy copy, String settings, String autoConf) {
+        if (AutoConf.line("data_directory", List.of(settings)).isEmpty()) {
+            return null;
+        }
+        if (copy == null) {
+            return new ConfigurationPlan.Debian(port(settings, autoConf), List.of());
+        }
+        return new ConfigurationPlan.Debian(
+                copy.port(),
+                AutoConf.line("port", List.of(autoConf)).isPresent()
+                        ? List.of(new ServerSetting("port", Integer.toString(copy.port())))
+                        : List.of());
+    }
+
+    private static int port(String settings, String autoConf) {
+        return AutoConf.line("port", List.of(settings, autoConf))
+                .map(AutoConf::value)
+                .flatMap(DebianClusters::port)
+                .orElse(DebianClusters.USUAL_PORT);
     }
 
     /** Stands in for the stored configuration, in a backup that has only the files in its data directory. */
@@ -141,7 +180,7 @@ public final class ConfigurationPlanner {
                 include -> isMissing(restored, include),
                 known.files().size() > restored.files().size() ? ", or restore with --with-config" : "");
         return new ConfigurationPlan(
-                root, new TreeMap<>(), new TreeSet<>(), flat(restored, first, Member::text, 0), null, notes);
+                root, new TreeMap<>(), new TreeSet<>(), flat(restored, first, Member::text, 0), null, notes, null);
     }
 
     private static boolean isMissing(StoredConfiguration known, Include include) {

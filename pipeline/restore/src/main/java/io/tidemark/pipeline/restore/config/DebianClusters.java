@@ -3,14 +3,17 @@ package io.tidemark.pipeline.restore.config;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,12 +23,55 @@ import java.util.stream.Stream;
  * @param root usually {@code /etc/postgresql}
  */
 public record DebianClusters(Path root) {
+    static final int USUAL_PORT = 5432;
+
     /** Returns the directory of the cluster with this data directory. */
     public Optional<Path> of(Path data) {
-        return entries(root).stream()
-                .flatMap(version -> entries(version).stream())
-                .filter(cluster -> isFor(cluster.resolve(StoredConfiguration.SETTINGS), data))
+        return all().filter(cluster -> isFor(cluster.resolve(StoredConfiguration.SETTINGS), data))
                 .findFirst();
+    }
+
+    private Stream<Path> all() {
+        return entries(root).stream().flatMap(version -> entries(version).stream());
+    }
+
+    /** Returns the ports of all clusters, also of those that are stopped. */
+    Set<Integer> ports() {
+        Set<Integer> ports = new HashSet<>();
+        all().filter(cluster -> Files.exists(cluster.resolve(StoredConfiguration.SETTINGS)))
+                .forEach(cluster -> {
+                    ports.add(portOf(cluster));
+                    setting(cluster.resolve(StoredConfiguration.SETTINGS), "data_directory")
+                            .flatMap(data -> setting(Path.of(data, "postgresql.auto.conf"), "port"))
+                            .flatMap(DebianClusters::port)
+                            .ifPresent(ports::add);
+                });
+        return ports;
+    }
+
+    /** Returns the port that the files in a cluster's directory set. */
+    static int portOf(Path cluster) {
+        return setting(cluster.resolve(StoredConfiguration.SETTINGS), "port")
+                .flatMap(DebianClusters::port)
+                .orElse(USUAL_PORT);
+    }
+
+    static Optional<Integer> port(String value) {
+        return Optional.of(value.strip())
+                .filter(text -> text.matches("[0-9]{1,5}"))
+                .map(Integer::valueOf)
+                .filter(port -> port < 1 << 16);
+    }
+
+    private static Optional<String> setting(Path file, String name) {
+        try {
+            return ServerConfiguration.read(file).entries().stream()
+                    .filter(entry -> entry.name().equals(name))
+                    .map(ServerConfiguration.Entry::value)
+                    .reduce((earlier, later) -> later);
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the file to which {@code pg_ctlcluster} sends the output of a cluster's server. */

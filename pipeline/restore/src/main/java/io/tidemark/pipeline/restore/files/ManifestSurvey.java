@@ -2,6 +2,8 @@ package io.tidemark.pipeline.restore.files;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.crypto.postgres.ForkNumber;
+import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -59,6 +61,7 @@ public final class ManifestSurvey {
     /** pg_tde's files in a backup without captures: it was loaded, and had no principal key yet. */
     private final List<ManifestLine.StoredFile> uncaptured = new ArrayList<>();
 
+    private final Set<RelFileLocator> unlogged = new HashSet<>();
     private final Set<FilePath> notWanted = new HashSet<>();
     private ManifestLine.@Nullable StoredFile storedConfiguration;
     private int entriesAtTop;
@@ -174,6 +177,11 @@ public final class ManifestSurvey {
     /** What pg_tde encrypts in this backup. */
     public EncryptedFiles encrypted() {
         return encrypted;
+    }
+
+    /** The unlogged relations, with their indexes; the first few thousand. */
+    public Set<RelFileLocator> unlogged() {
+        return unlogged;
     }
 
     public boolean hasAutoConf() {
@@ -353,6 +361,9 @@ public final class ManifestSurvey {
         RelationSegment relation = file.relation();
         if (relation != null) {
             bytesOfDatabases.merge(relation.locator().database(), file.size(), Long::sum);
+            if (relation.fork() == ForkNumber.INIT && unlogged.size() < MAX_SHARED) {
+                unlogged.add(relation.locator());
+            }
         }
         steps += Math.max(1, (file.size() + ChunkReference.MAX_CHUNK_BYTES - 1) / ChunkReference.MAX_CHUNK_BYTES);
         control |= file.path().equals(CONTROL);

@@ -142,7 +142,7 @@ final class ServerPlan {
                     + ", and does not replay what the timeline before it has written after that");
         }
         addKeys();
-        addCopy();
+        addCopy(root);
         if (restoreCommand.readsEarlierState()) {
             keepFromArchiving();
         }
@@ -364,12 +364,13 @@ final class ServerPlan {
      * Keeps a copy from acting on the origin, and on servers that work with the origin. This comes last, because it replaces
      * settings.
      */
-    private void addCopy() {
+    private void addCopy(Path root) {
         if (request.destination().lineage() != Destination.Lineage.COPY) {
             return;
         }
+        settings.addAll(contents.config().overrides());
         CopyConfiguration own =
-                CopyConfiguration.of(draft.backup().libraries(), contents.knownConfiguration(), settings);
+                CopyConfiguration.of(draft.backup().libraries(), contents.knownConfiguration(), settings, root);
         settings = own.over(settings);
         notes.addAll(own.notes());
         notes.add(own.adoptionNote());

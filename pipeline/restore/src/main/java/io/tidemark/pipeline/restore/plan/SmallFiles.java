@@ -116,9 +116,19 @@ final class SmallFiles {
     private DatabaseNames readNames() {
         StoredText text = text();
         byte[] map = await(text.bytes(survey.shared("pg_filenode.map")));
-        Mono<List<StoredDatabase>> rows = text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
+        return await(
+                rows(text, map).zipWith(sequential(() -> new ReplayedDatabases(draft).find(map)), DatabaseNames::new));
+    }
+
+    /** Reads the backup's {@code pg_database}, and no WAL. Blocks. */
+    List<StoredDatabase> storedDatabases() {
+        StoredText text = text();
+        return await(rows(text, await(text.bytes(survey.shared("pg_filenode.map")))));
+    }
+
+    private Mono<List<StoredDatabase>> rows(StoredText text, byte[] map) {
+        return text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
                 .map(heap -> StoredDatabase.rows(heap, draft.backup().cluster().blockSize(), survey::hasFilesOf));
-        return await(rows.zipWith(sequential(() -> new ReplayedDatabases(draft).find(map)), DatabaseNames::new));
     }
 
     /** Returns a new reader that sends one request to the repository at a time. */

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,8 +39,10 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
      * @param loaded the libraries that the origin has loaded; null if that is not known
      * @param files the configuration files; later ones override earlier ones
      * @param planned the settings that {@code postgresql.auto.conf} gets so far
+     * @param root the data directory of the copy
      */
-    public static CopyConfiguration of(@Nullable String loaded, List<String> files, List<ServerSetting> planned) {
+    public static CopyConfiguration of(
+            @Nullable String loaded, List<String> files, List<ServerSetting> planned, Path root) {
         List<ServerSetting> settings = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         String libraries = planned.stream()
@@ -63,7 +67,10 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
         if (isAbsolute("external_pid_file", files)) {
             settings.add(new ServerSetting("external_pid_file", "postmaster.external.pid"));
         }
+        // The texts are in Latin-1.
+        String own = new String(root.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         value("data_directory", files)
+                .filter(directory -> !directory.equals(own))
                 .ifPresent(
                         directory -> notes.add(
                                 "the configuration in the backup says data_directory = '" + directory
@@ -100,31 +107,21 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
         return AutoConf.line(setting, files).map(AutoConf::value).filter(value -> !value.isBlank());
     }
 
+    /** Returns whether a copy must not load this library. */
+    public static boolean isActing(String library) {
+        return ACTING.contains(PreloadedLibraries.plainName(library));
+    }
+
     private static List<String> unwanted(String libraries) {
-        return elements(libraries).stream()
-                .map(CopyConfiguration::plainName)
-                .filter(ACTING::contains)
-                .toList();
+        return new PreloadedLibraries(libraries)
+                .elements().stream()
+                        .filter(CopyConfiguration::isActing)
+                        .map(PreloadedLibraries::plainName)
+                        .toList();
     }
 
     private static String without(String libraries) {
-        return elements(libraries).stream()
-                .filter(element -> !ACTING.contains(plainName(element)))
-                .collect(Collectors.joining(", "));
-    }
-
-    /** Splits the list at commas that are not in double quotes. */
-    private static List<String> elements(String libraries) {
-        return Arrays.stream(libraries.split(",(?=(?:[^\"]*\"[^\"]*\")*[^\"]*$)", -1))
-                .map(String::strip)
-                .filter(element -> !element.isEmpty())
-                .toList();
-    }
-
-    /** Returns the name of the library, also for {@code "$libdir/pg_cron.so"}. */
-    private static String plainName(String element) {
-        String name = element.replace("\"", "");
-        name = name.substring(name.lastIndexOf('/') + 1);
-        return name.endsWith(".so") ? name.substring(0, name.length() - 3) : name;
+        return new PreloadedLibraries(libraries)
+                .elements().stream().filter(element -> !isActing(element)).collect(Collectors.joining(", "));
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.OwnSession;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -103,6 +104,13 @@ public final class ServerProcess {
         }
     }
 
+    /** Returns whether a process is one of this server's. */
+    boolean hasStarted(long process) {
+        return postmaster()
+                .filter(pid -> new RunningServer.Run(pid, "").hasStarted(process))
+                .isPresent();
+    }
+
     /** Returns whether the server accepts connections. A hot standby does so during its recovery too. */
     boolean isReady() {
         return PostmasterPid.ifReadable(data).filter(PostmasterPid::isReady).isPresent();
@@ -118,6 +126,15 @@ public final class ServerProcess {
         return PostmasterPid.ifReadable(data)
                 .map(PostmasterPid::socketDirectory)
                 .orElse("");
+    }
+
+    /** Returns a setting from the server's files or its command line; empty if it is not set, or not known. */
+    String setting(String name) {
+        try {
+            return ServerConfiguration.ofLastStart(data).getOrDefault(name, "");
+        } catch (IOException unreadable) {
+            return "";
+        }
     }
 
     /** Returns the segment that the title of the startup process names; empty if {@code update_process_title} is off. */

@@ -63,6 +63,18 @@ public record ServerPrograms(
                 "install it, or name it: --pg-dump FILE. --format csv needs no pg_dump"));
     }
 
+    /** Returns the directory in which the server most likely is. It runs no program, so root may ask too. */
+    Optional<Path> likely(int major) {
+        return Optional.ofNullable(chosen)
+                .or(() -> Stream.concat(ofOrigin().stream(), ofPackages(major).map(Path::of))
+                        .filter(directory -> Files.exists(directory.resolve("postgres")))
+                        .findFirst());
+    }
+
+    private static Stream<String> ofPackages(int major) {
+        return Stream.of("/usr/lib/postgresql/" + major + "/bin", "/usr/pgsql-" + major + "/bin");
+    }
+
     private static UsageError missing(String needed, List<String> seen, String hint) {
         return new UsageError(
                 needed + ", which was not found" + (seen.isEmpty() ? "" : ": " + String.join("; ", seen)), hint);
@@ -72,10 +84,7 @@ public record ServerPrograms(
         List<Path> all = new ArrayList<>();
         ofOrigin().ifPresent(all::add);
         Stream.concat(
-                        Stream.of(
-                                "/usr/lib/postgresql/" + major + "/bin",
-                                "/usr/pgsql-" + major + "/bin",
-                                "/usr/local/pgsql/bin"),
+                        Stream.concat(ofPackages(major), Stream.of("/usr/local/pgsql/bin")),
                         Stream.of(searchPath.split(":", -1)))
                 .filter(directory -> directory.startsWith("/"))
                 .map(Path::of)

@@ -5,10 +5,12 @@ import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
@@ -17,6 +19,8 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.config.ConfigurationPlan;
+import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -33,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +73,7 @@ public final class ServerStart {
     }
 
     /**
-     * How to log in to a server that pauses at its target, which it tells only to a session.
+     * How to log in to the server, to try its databases and to see whether it has paused at its target.
      *
      * @param connection that of the cluster; its role, password file and database are used, and its host if that is this one
      */
@@ -81,8 +86,14 @@ public final class ServerStart {
         UNTIL_PROMOTED
     }
 
-    /** A server that has reached its target. */
-    public record Started(@Json.Inline Recovered recovered, int port, Path log) {}
+    /**
+     * A server that has reached its target.
+     *
+     * @param usableDatabases those that were tried, and work
+     * @param notes what was not checked, and what is different from the origin
+     */
+    public record Started(
+            @Json.Inline Recovered recovered, int port, Path log, List<String> usableDatabases, List<String> notes) {}
 
     /** Fails if the server could not be started after this plan, as far as that is known before anything is written. */
     public void requirePossible(RestorePlan plan) {
@@ -94,8 +105,17 @@ public final class ServerStart {
             throw new UsageError("--log '" + log + "' cannot be written");
         }
         var unused = words(plan);
+        ConfigurationPlan.Debian planned = plan.config().debian();
+        if (planned != null && port != null) {
+            throw new UsageError(
+                    "--port has no meaning here: '" + plan.directory()
+                            + "' becomes one of Debian's clusters, which pg_ctlcluster starts on port "
+                            + planned.port(),
+                    "leave --port out. To change the port, restore without --start and edit "
+                            + plan.config().settingsFile());
+        }
         // A cluster that is replaced may still run, and have the port.
-        if (plan.request().destination().onto() == Destination.Onto.NOTHING) {
+        if (plan.request().destination().onto() == Destination.Onto.NOTHING && planned == null) {
             port(plan).ifPresent(ServerStart::requireFree);
         }
     }
@@ -156,7 +176,11 @@ public final class ServerStart {
         return words;
     }
 
-    /** Starts the server of a restore that has been carried out, and returns when it has reached the target. */
+    /**
+     * Starts the server of a restore that has been carried out, and returns when it has reached the target.
+     *
+     * @throws PostgresFailed also if one of its databases cannot be used. The server runs on then, for the sake of the others
+     */
     public Started run(RestorePlan plan, RecoveryWatch watch, Access access, Progress progress) {
         Path file = log == null ? plan.directory().resolve("server.log") : log;
         List<String> words = words(plan);
@@ -171,13 +195,52 @@ public final class ServerStart {
             throw new PostgresFailed(
                     "PostgreSQL has reached the target, and has ended since then", "its log is " + file);
         }
+        Path output = log == null ? command.debianLog(plan.directory()).orElse(file) : file;
         if (stay == Stay.UNTIL_PROMOTED) {
             watch.shutDown(started.get());
+            return new Started(recovered, Integer.parseInt(number), output, List.of(), List.of());
         }
-        return new Started(
-                recovered,
-                Integer.parseInt(number),
-                log == null ? command.debianLog(plan.directory()).orElse(file) : file);
+        DatabaseTrial.Outcome tried = tryDatabases(plan, started.get(), access);
+        if (!tried.unusable().isEmpty()) {
+            List<String> details = new ArrayList<>();
+            tried.unusable().forEach((database, why) -> details.add("database " + database + ": " + why));
+            tried.notes().forEach(note -> details.add("note: " + note));
+            throw new PostgresFailed(
+                    "the server has reached the target and runs on port " + number + ", but "
+                            + Plural.of(tried.unusable().size(), "database") + " cannot be used: "
+                            + LostState.named(tried.unusable().keySet()),
+                    "if a locale or a library is missing, install it and restart the server; no new restore is needed. Its log is "
+                            + output,
+                    null,
+                    details,
+                    null);
+        }
+        return new Started(recovered, Integer.parseInt(number), output, tried.usable(), tried.notes());
+    }
+
+    private static DatabaseTrial.Outcome tryDatabases(RestorePlan plan, ServerProcess server, Access access) {
+        // pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all.
+        List<Supplier<ConnectionSettings>> logins = Stream.of(access.connection(), "")
+                .distinct()
+                .<Supplier<ConnectionSettings>>map(connection ->
+                        () -> login(server, new Access(access.client(), connection, access.environment())))
+                .toList();
+        HostLibraries libraries = HostLibraries.of(
+                new ServerPrograms(null, plan.directory(), "").ofOrigin().orElse(null),
+                server.setting("dynamic_library_path"));
+        List<String> first = Stream.concat(databaseOf(access).stream(), Stream.of("postgres", "template1"))
+                .filter(database -> !plan.databases().leftOut().containsValue(database))
+                .distinct()
+                .toList();
+        return new DatabaseTrial(plan, server, access.client(), logins, libraries).run(first);
+    }
+
+    private static Optional<String> databaseOf(Access access) {
+        try {
+            return Optional.ofNullable(Conninfo.words(access.connection()).get("dbname"));
+        } catch (TidemarkException saidAtTheLogin) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<Lsn> paused(ServerProcess server, Access access) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -10,9 +11,20 @@ import org.junit.jupiter.api.Test;
 final class CopyConfigurationTest {
     private static final List<String> NONE = List.of();
 
+    private static CopyConfiguration ofCopy(String loaded, List<String> files, List<ServerSetting> planned) {
+        return CopyConfiguration.of(loaded, files, planned, Path.of("/srv/copy"));
+    }
+
+    @Test
+    void dataDirectoryThatIsTheCopysOwn_needsNoNote() {
+        assertThat(ofCopy(null, List.of("data_directory = '/srv/copy'"), List.of())
+                        .notes())
+                .isEmpty();
+    }
+
     @Test
     void jobRunnersAndForeignReplication_areNotLoaded_allElseIs() {
-        CopyConfiguration copy = CopyConfiguration.of(
+        CopyConfiguration copy = ofCopy(
                 null,
                 List.of(
                         "shared_preload_libraries = 'old'\n",
@@ -33,8 +45,8 @@ final class CopyConfigurationTest {
      */
     @Test
     void librariesThatTheOriginHadLoaded_overrideTheLineInTheConfiguration() {
-        CopyConfiguration copy = CopyConfiguration.of(
-                "timescaledb,pg_cron", List.of("shared_preload_libraries = 'timescaledb'"), List.of());
+        CopyConfiguration copy =
+                ofCopy("timescaledb,pg_cron", List.of("shared_preload_libraries = 'timescaledb'"), List.of());
 
         assertThat(copy.settings()).containsExactly(new ServerSetting("shared_preload_libraries", "timescaledb"));
     }
@@ -45,12 +57,11 @@ final class CopyConfigurationTest {
      */
     @Test
     void configurationThatIsNotInTheBackup_isLeftToTheUser() {
-        CopyConfiguration copy = CopyConfiguration.of("pg_cron", NONE, List.of());
+        CopyConfiguration copy = ofCopy("pg_cron", NONE, List.of());
 
         assertThat(copy.settings()).isEmpty();
         assertThat(copy.notes()).singleElement().asString().contains("remove it from");
-        assertThat(CopyConfiguration.of("pg_stat_statements", NONE, List.of()).notes())
-                .isEmpty();
+        assertThat(ofCopy("pg_stat_statements", NONE, List.of()).notes()).isEmpty();
     }
 
     @Test
@@ -59,7 +70,7 @@ final class CopyConfigurationTest {
                 new ServerSetting("archive_mode", "off"),
                 new ServerSetting("shared_preload_libraries", "pg_tde,pg_partman_bgw"));
 
-        assertThat(CopyConfiguration.of("pg_tde,pg_partman_bgw", NONE, planned).over(planned))
+        assertThat(ofCopy("pg_tde,pg_partman_bgw", NONE, planned).over(planned))
                 .containsExactly(
                         new ServerSetting("archive_mode", "off"),
                         new ServerSetting("shared_preload_libraries", "pg_tde"));
@@ -67,7 +78,7 @@ final class CopyConfigurationTest {
 
     @Test
     void logsAndPidFileAtAbsolutePlaces_areTheOrigins() {
-        CopyConfiguration copy = CopyConfiguration.of(null, List.of("""
+        CopyConfiguration copy = ofCopy(null, List.of("""
                         log_directory = '/var/log/postgresql'
                         external_pid_file = '/run/postgresql/17-main.pid'
                         data_directory '/srv/it''s'
@@ -79,8 +90,7 @@ final class CopyConfigurationTest {
                         new ServerSetting("log_directory", "log"),
                         new ServerSetting("external_pid_file", "postmaster.external.pid"));
         assertThat(copy.notes()).singleElement().asString().contains("data_directory = '/srv/it's'");
-        assertThat(CopyConfiguration.of(null, List.of("log_directory = 'pg_log'"), List.of())
-                        .settings())
+        assertThat(ofCopy(null, List.of("log_directory = 'pg_log'"), List.of()).settings())
                 .isEmpty();
     }
 }
