@@ -271,7 +271,7 @@ final class KmsStoryTest {
         port = ChildServer.freePort();
         cluster.serverOn("new");
         String takeOver = takeOver(sheet);
-        assertThat(ended(5, takeOver)).contains("--create-principal-key");
+        assertThat(ended(5, takeOver)).contains("--create-principal-key --take-over");
         must(takeOver + LostHost.withoutKms(sheet).replace("/PATH/", etc + "/"));
         try (Connection session = connect()) {
             assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.engine.console.CarriedConfiguration;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
@@ -171,13 +172,13 @@ public final class RestoreCommand implements Verb {
             }
             TimeEstimate estimate =
                     TimeEstimate.of(plan, context.clock().instant()).orElse(null);
-            String signs = takeOver ? new TakeOver(context, plan).signs() : null;
+            String signs = takeOver ? new OldHost(context, plan).signs() : null;
             if (!dryRun) {
                 announce(context, plan, before, estimate);
                 if (signs != null) {
                     context.console().err().println(signs);
                     if (!yes) {
-                        new TakeOver(context, plan).confirm();
+                        new OldHost(context, plan).confirm();
                     }
                 }
                 carryOut(context, operation, plan, before, estimate, start);
@@ -197,6 +198,8 @@ public final class RestoreCommand implements Verb {
                 print(plan, before, estimate, context.console().text());
                 Optional.ofNullable(signs).ifPresent(context.console().text()::println);
             }
+        } catch (KeysFailed lacking) {
+            throw takeOver ? OldHost.keepingTheOption(lacking) : lacking;
         }
         return ExitCode.DONE;
     }
@@ -288,7 +291,7 @@ public final class RestoreCommand implements Verb {
             showFiles(context, done, took);
         }
         if (takeOver) {
-            new TakeOver(context, done.plan()).requireStillSilent();
+            new OldHost(context, done.plan()).requireStillSilent();
         }
         replaying = start != null;
         ServerStart.Started started = start == null ? null : StartOptions.run(start, done.plan(), context);
@@ -309,7 +312,7 @@ public final class RestoreCommand implements Verb {
         } else if (started != null) {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
             if (takeOver) {
-                context.console().report(Weight.NEEDS_A_PERSON).println(new TakeOver(context, done.plan()).next());
+                context.console().report(Weight.NEEDS_A_PERSON).println(new OldHost(context, done.plan()).next());
             }
         } else {
             report.println(Printable.of("next        start PostgreSQL, which "

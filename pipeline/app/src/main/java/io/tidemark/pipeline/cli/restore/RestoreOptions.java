@@ -136,7 +136,7 @@ final class RestoreOptions {
         }
         sameCluster = true;
         withConfig = true;
-        delta |= TakeOver.wasInterrupted(directory(workingDirectory, null));
+        delta |= OldHost.wasInterrupted(directory(workingDirectory, null));
     }
 
     private ConfigChoice config(Path workingDirectory) {

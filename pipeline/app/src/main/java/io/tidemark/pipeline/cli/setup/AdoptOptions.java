@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.setup;
 
-import io.tidemark.pipeline.extras.setup.AdoptedInstallation.Trust;
+import io.tidemark.pipeline.extras.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.List;
 import java.util.Optional;

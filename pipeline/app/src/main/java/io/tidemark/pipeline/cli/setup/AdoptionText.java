@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.setup;
 
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.engine.operation.report.NewestSettings;
-import io.tidemark.pipeline.extras.setup.AdoptedInstallation;
-import io.tidemark.pipeline.extras.setup.AdoptionSources;
+import io.tidemark.pipeline.extras.adoption.AdoptedInstallation;
+import io.tidemark.pipeline.extras.adoption.AdoptionSources;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;

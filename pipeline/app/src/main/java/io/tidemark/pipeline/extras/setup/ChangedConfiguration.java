@@ -108,7 +108,7 @@ public final class ChangedConfiguration {
     }
 
     /** Does the same with any two texts. Fails if the file no longer has the first one. */
-    static void replace(EffectiveConfiguration.Text before, EffectiveConfiguration.Text after) {
+    public static void replace(EffectiveConfiguration.Text before, EffectiveConfiguration.Text after) {
         Path file = file(before);
         if (!ConfigurationReader.readFile(file.toString(), Map.of(), file)
                 .content()

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The keys and credentials that {@code setup} puts beside a configuration. The methods that write block. */
-final class KeyFiles {
+public final class KeyFiles {
     private static final int KEY_BYTES = 32;
 
     /** The server's archive_command does not have the variables of the shell, so their values go into files. */
@@ -27,20 +27,20 @@ final class KeyFiles {
     private final Path configuration;
     private final Map<Path, String> credentials = new TreeMap<>();
 
-    KeyFiles(Path configuration) {
+    public KeyFiles(Path configuration) {
         this.configuration = configuration;
     }
 
-    Path repositoryKey() {
+    public Path repositoryKey() {
         return configuration.resolveSibling("box.key");
     }
 
-    Path publicRecoveryKey() {
+    public Path publicRecoveryKey() {
         return configuration.resolveSibling("recovery.key.pub");
     }
 
     /** Takes Amazon's variables for an S3 repository, and returns the settings that name their files. Empty if the shell has none. */
-    Map<String, String> takeBucketCredentials(String repository, Map<String, String> environment) {
+    public Map<String, String> takeBucketCredentials(String repository, Map<String, String> environment) {
         if (!environment.keySet().containsAll(OF_BUCKETS.values())) {
             return Map.of();
         }
@@ -57,17 +57,17 @@ final class KeyFiles {
     }
 
     /** Takes a secret for a file of this name, and returns the reference to it. */
-    String take(String name, String secret) {
+    public String take(String name, String secret) {
         Path file = configuration.resolveSibling(name);
         credentials.put(file, secret);
         return "file:" + file;
     }
 
-    Set<Path> credentialFiles() {
+    public Set<Path> credentialFiles() {
         return Collections.unmodifiableSet(credentials.keySet());
     }
 
-    void writeCredentials() throws IOException {
+    public void writeCredentials() throws IOException {
         NewInstallation.makeDirectory(requireNonNull(configuration.getParent()));
         for (Map.Entry<Path, String> credential : credentials.entrySet()) {
             // No configuration names these files yet. An earlier run may have failed with a mistyped key.
@@ -76,7 +76,7 @@ final class KeyFiles {
         }
     }
 
-    static void createKeyIfMissing(Path file, SecureRandom random) throws IOException {
+    public static void createKeyIfMissing(Path file, SecureRandom random) throws IOException {
         byte[] key = new byte[KEY_BYTES];
         try {
             random.nextBytes(key);
@@ -86,7 +86,7 @@ final class KeyFiles {
         }
     }
 
-    static void createIfMissing(Path file, byte[] content) throws IOException {
+    public static void createIfMissing(Path file, byte[] content) throws IOException {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             SmallFile.createWhole(file, content, "rw-------");
         }

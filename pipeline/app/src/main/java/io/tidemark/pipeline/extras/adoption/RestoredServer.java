@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.extras.setup;
+package io.tidemark.pipeline.extras.adoption;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;

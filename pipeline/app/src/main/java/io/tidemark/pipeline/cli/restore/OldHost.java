@@ -9,8 +9,9 @@ import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.extras.adoption.RestoredServer;
 import io.tidemark.pipeline.extras.setup.LocalServer;
-import io.tidemark.pipeline.extras.setup.RestoredServer;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  * {@code restore --take-over}: looks for signs of the old host before a server takes its place. Two primaries would split the
  * application's commits between them. An idle server leaves no sign, so the user has to confirm too.
  */
-record TakeOver(CommandContext context, RestorePlan plan) {
+record OldHost(CommandContext context, RestorePlan plan) {
     /** A server that has archived so recently may only be between two segments. */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
@@ -47,6 +48,15 @@ record TakeOver(CommandContext context, RestorePlan plan) {
         }
         return Files.exists(directory.resolve("recovery.signal"))
                 && Files.exists(directory.resolve("global/pg_control"));
+    }
+
+    /** The advice for lost keys ends with a command, which knows only the options that {@code --take-over} stands for. */
+    static KeysFailed keepingTheOption(KeysFailed lacking) {
+        return lacking.hint()
+                .filter(hint -> hint.endsWith("--create-principal-key"))
+                .map(hint -> new KeysFailed(
+                        lacking.reason(), String.valueOf(lacking.getMessage()), hint + " --take-over", lacking))
+                .orElse(lacking);
     }
 
     /** Fails if a primary of this cluster runs on this host. Returns a sentence about the last sign of the old host. */

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.extras.setup;
+package io.tidemark.pipeline.extras.adoption;
 
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.CronExpression;

@@ -1,7 +1,7 @@
-package io.tidemark.pipeline.extras.setup;
+package io.tidemark.pipeline.extras.adoption;
 
-import static io.tidemark.pipeline.extras.setup.OfferedSettings.hasAnyOf;
-import static io.tidemark.pipeline.extras.setup.OfferedSettings.isIn;
+import static io.tidemark.pipeline.extras.adoption.OfferedSettings.hasAnyOf;
+import static io.tidemark.pipeline.extras.adoption.OfferedSettings.isIn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
@@ -12,6 +12,9 @@ import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.extras.migration.NewFile;
+import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
+import io.tidemark.pipeline.extras.setup.KeyFiles;
+import io.tidemark.pipeline.extras.setup.NewInstallation;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;

@@ -1,8 +1,9 @@
-package io.tidemark.pipeline.extras.setup;
+package io.tidemark.pipeline.extras.adoption;
 
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.extras.setup.LocalServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

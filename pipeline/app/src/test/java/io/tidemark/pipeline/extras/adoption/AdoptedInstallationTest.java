@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.extras.setup;
+package io.tidemark.pipeline.extras.adoption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,8 @@ import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.extras.setup.AdoptedInstallation.Trust;
+import io.tidemark.pipeline.extras.adoption.AdoptedInstallation.Trust;
+import io.tidemark.pipeline.extras.setup.LocalServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
