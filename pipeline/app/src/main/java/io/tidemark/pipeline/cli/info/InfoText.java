@@ -11,9 +11,11 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.catalog.production.WalLag;
 import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
@@ -33,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the long form of {@code info}, which follows its status. It also compares the repositories with each other. */
@@ -51,7 +54,7 @@ final class InfoText {
         return contents == null ? List.of() : contents.info().systems();
     }
 
-    /** Returns one line if another repository has newer WAL of production. */
+    /** Returns one line if another repository has newer WAL of production, or of any system if production is not known. */
     List<String> lags(Answer<Contents> look) {
         Contents contents = look.result();
         if (contents == null) {
@@ -60,17 +63,31 @@ final class InfoText {
         Production production = contents.production();
         List<Inventory> all =
                 looks.stream().flatMap(one -> systems(one).stream()).toList();
-        return WalLag.of(production, systems(look), all).stream()
-                .map(lag -> "system " + production.current()
-                        + (lag.last() == null
-                                ? " has no WAL here, elsewhere up to " + lag.newest()
-                                : " ends with " + lag.last() + " here, elsewhere with " + lag.newest()
-                                        + behind(production.among(systems(look)).orElseThrow(), lag.segments())))
+        return all.stream()
+                .map(Inventory::system)
+                .distinct()
+                .sorted()
+                // Repositories may keep an earlier system for different times.
+                .filter(system -> production.current() == null || production.is(system))
+                .flatMap(system -> WalLag.of(system, systems(look), all).stream()
+                        .map(lag -> "system " + described(system)
+                                + (lag.last() == null
+                                        ? " has no WAL here, elsewhere up to " + lag.newest()
+                                        : " ends with " + lag.last() + " here, elsewhere with " + lag.newest()
+                                                + behind(lag.segments(), lag.size()))))
                 .toList();
     }
 
-    private static String behind(Inventory here, long segments) {
-        WalSegmentSize size = here.segmentSize();
+    /** Describes a system by all repositories together, because the one that lags may know nothing of it. */
+    private String described(SystemIdentifier system) {
+        List<SystemLife> lives = looks.stream()
+                .flatMap(look -> Stream.ofNullable(look.result()))
+                .flatMap(contents -> contents.production().life(system).stream())
+                .toList();
+        return Production.of(lives, null).describe(system);
+    }
+
+    private static String behind(long segments, @Nullable WalSegmentSize size) {
         return size == null || segments < 0
                 ? ""
                 : ": " + segments(segments) + " (" + Amounts.size(segments * size.bytes()) + ") behind";

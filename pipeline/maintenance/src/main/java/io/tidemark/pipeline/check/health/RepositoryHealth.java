@@ -235,7 +235,8 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                 .filter(settled::isBefore)
                 .isPresent();
         // One segment may be on its way at this moment.
-        WalLag.of(production, own.systems(), systems)
+        Optional.ofNullable(production.current())
+                .flatMap(life -> WalLag.of(life.system(), own.systems(), systems))
                 .filter(lag -> lag.segments() != 1 && !isBusy)
                 .ifPresent(lag -> found.warn(
                         Concern.REPOSITORY_BEHIND,

@@ -3,37 +3,42 @@ package io.tidemark.pipeline.catalog.production;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another repository has newer WAL of production than this one.
+ * Another repository has newer WAL of a system than this one.
  *
  * @param last the newest segment here; null if there is none
  * @param newest the newest segment of all repositories
  * @param segments how many lie between them; -1 if they are on different timelines, or their size is not known
+ * @param size of the segments here; null if it is not known
  */
-public record WalLag(@Nullable WalSegmentName last, WalSegmentName newest, long segments) {
+public record WalLag(
+        @Nullable WalSegmentName last,
+        WalSegmentName newest,
+        long segments,
+        @Nullable WalSegmentSize size) {
     /**
-     * Compares only production, because repositories may keep an earlier system for different times.
+     * Returns empty unless the repository lags.
      *
      * @param here the systems of one repository
      * @param all those of all repositories
      */
-    public static Optional<WalLag> of(Production production, List<Inventory> here, List<Inventory> all) {
-        Optional<Inventory> own = production.among(here);
+    public static Optional<WalLag> of(SystemIdentifier system, List<Inventory> here, List<Inventory> all) {
+        Optional<Inventory> own =
+                here.stream().filter(one -> one.system().equals(system)).findFirst();
         WalSegmentName last = own.map(Inventory::lastSegment).orElse(null);
+        WalSegmentSize size = own.map(Inventory::segmentSize).orElse(null);
         return all.stream()
-                .filter(one -> production.is(one.system()))
+                .filter(one -> one.system().equals(system))
                 .flatMap(one -> Stream.ofNullable(one.lastSegment()))
                 .max(WalSegmentName::compareTo)
                 .filter(newest -> !newest.equals(last))
-                .map(newest -> new WalLag(
-                        last,
-                        newest,
-                        between(last, newest, own.map(Inventory::segmentSize).orElse(null))));
+                .map(newest -> new WalLag(last, newest, between(last, newest, size), size));
     }
 
     private static long between(@Nullable WalSegmentName last, WalSegmentName newest, @Nullable WalSegmentSize size) {
