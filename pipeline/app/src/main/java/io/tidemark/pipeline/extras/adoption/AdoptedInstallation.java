@@ -80,7 +80,7 @@ public final class AdoptedInstallation {
                     own + "connection",
                     from.typed().getOrDefault(own + "connection", from.server().connection()));
         }
-        OfferedSettings offered = new OfferedSettings(from.saved(), from.cluster(), Set.copyOf(settings.keySet()));
+        OfferedSettings offered = new OfferedSettings(from.saved(), from.cluster(), settings);
         unusable = offered.unusable();
         if (!from.keepsFile()) {
             takeCredentials();
