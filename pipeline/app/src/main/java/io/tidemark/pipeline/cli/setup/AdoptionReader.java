@@ -72,10 +72,11 @@ final class AdoptionReader {
                     "stop it first");
         }
         NewestSettings newest = newest(reading, cluster, server);
-List<String> opening = reading.effective().lines().stream()
- .filter(line -> line.key().startsWith("keys.recovery-") || line.key().startsWith("keys.provider.") && typed.containsKey(line.key()))
- .map(line -> line.key() + "=" + line.value())
- .toList();
+        List<String> opening = reading.effective().lines().stream()
+                .filter(line -> line.key().startsWith("keys.recovery-")
+                        || line.key().startsWith("keys.provider.") && typed.containsKey(line.key()))
+                .map(line -> line.key() + "=" + line.value())
+                .toList();
         // A restore may also have named a key ring for pg_tde, which the server's own files lead to.
         typed.keySet()
                 .removeIf(key -> key.startsWith("keys.provider.")

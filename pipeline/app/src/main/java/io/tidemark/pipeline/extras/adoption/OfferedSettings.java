@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.extras.adoption;
 
-import java.util.HashMap;
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.CronExpression;
 import io.tidemark.pipeline.config.declaration.Setting;
@@ -11,6 +10,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +30,10 @@ public final class OfferedSettings {
     private static final Pattern NEVER = Pattern.compile(
             "default-cluster|keys\\.recovery-.*|keys\\.recipients\\..*|cluster\\.[^.]+\\.(root|data-directory|connection)");
 
-    private static final Pattern PLACE = Pattern.compile("repository\\..+\\.(directory|bucket|container|account|prefix|endpoint|host|path)");
+    private static final Pattern PLACE =
+            Pattern.compile("repository\\..+\\.(directory|bucket|container|account|prefix|endpoint|host|path)");
 
- /** The settings of a repository that say neither where it is nor who logs in. */
+    /** The settings of a repository that say neither where it is nor who logs in. */
     private static final Pattern OF_ANY_PLACE = Pattern.compile(
             "repository\\.[^.]+\\.(required|retention\\..*|[^.]+\\.("
                     + "storage-class|access-tier|encryption|kms-key|object-lock\\..*|checksum|single-writer|part-size))");
@@ -47,15 +48,15 @@ public final class OfferedSettings {
     private final List<String> unusable = new ArrayList<>();
 
     /** @param settings what the user has set */
- public OfferedSettings(SavedSettings saved, String cluster, Map<String, String> settings) {
- Set<String> given = settings.keySet();
- Map<Map<String, String>, String> names = new HashMap<>();
- given.forEach(key -> names.put(placeOf(partOf(key), settings), partOf(key)));
- names.remove(Map.<String, String>of());
- saved.values().forEach((savedKey, value) -> {
- // The user may have given a repository another name than the lost host did.
- String part = partOf(savedKey);
- String key = names.getOrDefault(placeOf(part, saved.values()), part) + savedKey.substring(part.length());
+    public OfferedSettings(SavedSettings saved, String cluster, Map<String, String> settings) {
+        Set<String> given = settings.keySet();
+        Map<Map<String, String>, String> names = new HashMap<>();
+        given.forEach(key -> names.put(placeOf(partOf(key), settings), partOf(key)));
+        names.remove(Map.<String, String>of());
+        saved.values().forEach((savedKey, value) -> {
+            // The user may have given a repository another name than the lost host did.
+            String part = partOf(savedKey);
+            String key = names.getOrDefault(placeOf(part, saved.values()), part) + savedKey.substring(part.length());
             if (!isValid(key, value)) {
                 unusable.add(key);
             } else if (isOffered(key, cluster, given)) {
@@ -65,17 +66,17 @@ public final class OfferedSettings {
     }
 
     /** Returns the settings that say where a repository is, without its name. Empty for other parts. */
- private static Map<String, String> placeOf(String part, Map<String, String> settings) {
- Map<String, String> place = new HashMap<>();
- settings.forEach((key, value) -> {
- if (key.startsWith(part + ".") && PLACE.matcher(key).matches()) {
- place.put(key.substring(part.length()), value.replaceFirst("/+$", ""));
- }
- });
- return place;
- }
+    private static Map<String, String> placeOf(String part, Map<String, String> settings) {
+        Map<String, String> place = new HashMap<>();
+        settings.forEach((key, value) -> {
+            if (key.startsWith(part + ".") && PLACE.matcher(key).matches()) {
+                place.put(key.substring(part.length()), value.replaceFirst("/+$", ""));
+            }
+        });
+        return place;
+    }
 
- static boolean isValid(String key, String value) {
+    static boolean isValid(String key, String value) {
         return KEY.matcher(key).matches()
                 && Settings.of(Setting.split(key)).isPresent()
                 && new ConfigurationDraft().setLines(key, value).isEmpty();

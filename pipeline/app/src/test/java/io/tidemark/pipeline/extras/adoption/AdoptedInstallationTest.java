@@ -158,14 +158,17 @@ final class AdoptedInstallationTest {
     }
 
     @Test
- void sheetsRepositoryUnderAnotherName_isNotAddedASecondTime() {
- Map<String, String> settings = settings(adopting(Trust.YES, List.of("repository.old.s3.bucket=backups", "repository.old.retention.keep-last=3")));
+    void sheetsRepositoryUnderAnotherName_isNotAddedASecondTime() {
+        Map<String, String> settings = settings(adopting(
+                Trust.YES, List.of("repository.old.s3.bucket=backups", "repository.old.retention.keep-last=3")));
 
- assertThat(settings).containsEntry("repository.far.retention.keep-last", "3").doesNotContainKey("repository.old.s3.bucket");
- }
+        assertThat(settings)
+                .containsEntry("repository.far.retention.keep-last", "3")
+                .doesNotContainKey("repository.old.s3.bucket");
+    }
 
- @Test
- void listWithAnItemThatWasNotSaved_getsNewNumbers() {
+    @Test
+    void listWithAnItemThatWasNotSaved_getsNewNumbers() {
         assertThat(settings(adopting(Trust.YES, List.of("cluster.prod.rehearse.server-settings.1=work_mem=1GB"))))
                 .containsEntry("cluster.prod.rehearse.server-settings.0", "work_mem=1GB");
     }
