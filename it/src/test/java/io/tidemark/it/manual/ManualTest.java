@@ -197,7 +197,7 @@ final class ManualTest {
             }
         } else if (command.startsWith("tidemark setup --adopt")
                 && host.ask("shop", "SHOW archive_mode").equals("on")) {
-            archiveEverything(host);
+            assertThat(outcome.output()).containsPattern("(?m)^backup ");
         } else if (command.startsWith("tidemark setup --adopt")) {
             // Debian's configuration has not come back, so archiving needs a restart.
             assertThat(outcome.output()).contains("restart", "tidemark setup --adopt");
