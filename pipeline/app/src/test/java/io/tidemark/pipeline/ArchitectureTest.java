@@ -59,7 +59,7 @@ final class ArchitectureTest {
         {"json"},
         {"catalog", "keys", "stage"},
         {"postgres", "wal", "config", "event"},
-        {"control"},
+        {"control", "hint"},
         {"failure", "host"},
     };
 

@@ -42,11 +42,11 @@ final class SecondClusterTest {
         addTheDefault();
 
         assertThat(said("info"))
-                .contains("HINT: tidemark backup --cluster prod\n", "`tidemark rehearse --cluster prod`");
-        assertThat(said("timeline")).contains("run 'tidemark backup --cluster prod'");
+                .contains("HINT: run `tidemark backup --cluster prod`\n", "`tidemark rehearse --cluster prod`");
+        assertThat(said("timeline")).contains("run `tidemark backup --cluster prod`");
         assertThat(said("timeline --html -")).contains("Run tidemark backup --cluster prod.");
-        assertThat(said("check --dry-run")).contains("HINT: tidemark backup --cluster prod\n");
-        assertThat(said("check --dry-run --json")).contains("\"hint\":\"tidemark backup --cluster prod\"");
+        assertThat(said("check --dry-run")).contains("HINT: run `tidemark backup --cluster prod`\n");
+        assertThat(said("check --dry-run --json")).contains("\"hint\":\"run `tidemark backup --cluster prod`\"");
     }
 
     @Test
@@ -54,7 +54,8 @@ final class SecondClusterTest {
         addTheDefault();
 
         assertThat(said("restore --to " + directory.resolve("new"))).contains("tidemark backup --cluster prod");
-        assertThat(said("timeline --undo")).contains("HINT: tidemark timeline --cluster prod --abandon 2 --undo");
+        assertThat(said("timeline --undo"))
+                .contains("HINT: for example `tidemark timeline --cluster prod --abandon 2 --undo`");
         for (String words : List.of("info x", "verify --backup x", "expire --hold x", "wal inspect x")) {
             assertThat(said(words)).contains("HINT: `tidemark info --cluster prod` lists them");
         }
@@ -65,9 +66,9 @@ final class SecondClusterTest {
     void eventsOfAService_nameTheirOwnCluster() {
         addTheDefault();
         List<Event> events = new ArrayList<>();
-        Event event = Event.of(new EventKind("TM-TST-001", Severity.WARN, "run tidemark verify"))
+        Event event = Event.of(new EventKind("TM-TST-001", Severity.WARN, "run `tidemark verify`"))
                 .with("file", "tidemark backup")
-                .because(new StoreFailed("it is away; tidemark check says more"));
+                .because(new StoreFailed("it is away; `tidemark check` says more"));
 
         cluster.with(context -> {
             context.with(context.effective(), Occasion.SERVICE, events::add)
@@ -76,16 +77,16 @@ final class SecondClusterTest {
             return events;
         });
 
-        assertThat(events.get(0).kind().message()).isEqualTo("run tidemark verify --cluster prod");
+        assertThat(events.get(0).kind().message()).isEqualTo("run `tidemark verify --cluster prod`");
         assertThat(events.get(0).fields())
                 .extracting(Event.Field::value)
-                .containsExactly("tidemark backup", "it is away; tidemark check --cluster prod says more");
+                .containsExactly("tidemark backup", "it is away; `tidemark check --cluster prod` says more");
     }
 
     @Test
     void withOneCluster_hintsStayShort() {
         assertThat(said("info") + said("info x --config /dev/null") + said("timeline --undo"))
-                .contains("HINT: tidemark backup\n", "`tidemark info`")
+                .contains("HINT: run `tidemark backup`\n", "`tidemark info`")
                 .doesNotContain("--cluster");
     }
 }

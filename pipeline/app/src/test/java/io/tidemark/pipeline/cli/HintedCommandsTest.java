@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.hint.ShownCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 final class HintedCommandsTest {
-    private static final ClusterHints SALES = ClusterHints.of("sales", 2);
+    private static final ClusterHints SALES = ClusterHints.of(null, "sales", 2);
     private static final String OF_NO_CLUSTER =
             "tidemark (demo|config|completion|daemon|notify|kmip|tde|archive-get|keys recovery-key)( .*)?";
 
@@ -22,7 +23,7 @@ final class HintedCommandsTest {
     void eachCommandOfOneCluster_getsTheOption_andNoOther() {
         assertThat(leaves(Commands.commandLine()))
                 .isNotEmpty()
-                .allSatisfy(command -> assertThat(SALES.in(command))
+                .allSatisfy(command -> assertThat(SALES.line(ShownCommand.read("`" + command + "`")))
                         .isEqualTo(command.matches(OF_NO_CLUSTER) ? command : command + " --cluster sales"));
     }
 
@@ -40,15 +41,17 @@ final class HintedCommandsTest {
         PrintStream stream = new PrintStream(said, true, StandardCharsets.UTF_8);
         Console console = new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, Verbosity.NORMAL);
         String json =
-                "{\"name\":\"tidemark backup\",\"all\":[{\"notes\":[\"<tidemark> tidemark check%s\"]}],\"a\":1.50,\"b\":null}";
+                "{\"name\":\"`tidemark backup`\",\"all\":[{\"notes\":[\"<tidemark> `tidemark check%s`\"]}],\"a\":1.50,\"b\":null}";
         console.with(Verbosity.QUIET).use(SALES);
 
-        console.err().println("HINT: tidemark backup");
+        console.err().println("HINT: `tidemark backup`");
         console.out().println(json.formatted(""));
-        console.verbatim().out().println("tidemark backup");
+        console.verbatim().out().println("`tidemark backup`");
 
         assertThat(said.toString(StandardCharsets.UTF_8).lines())
                 .containsExactly(
-                        "HINT: tidemark backup --cluster sales", json.formatted(" --cluster sales"), "tidemark backup");
+                        "HINT: `tidemark backup --cluster sales`",
+                        json.formatted(" --cluster sales"),
+                        "`tidemark backup`");
     }
 }

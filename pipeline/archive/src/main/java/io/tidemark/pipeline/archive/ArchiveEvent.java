@@ -29,7 +29,7 @@ final class ArchiveEvent {
     static final EventKind STORED_AS_FOUND = new EventKind(
             "TM-ARC-009",
             Severity.ERROR,
-            "the keys of a segment's WAL are not available: it is stored still encrypted, run 'tidemark wal convert' when they are");
+            "the keys of a segment's WAL are not available: it is stored still encrypted, run `tidemark wal convert` when they are");
     static final EventKind CAPTURE_DAMAGED = new EventKind(
             "TM-ARC-010",
             Severity.ERROR,
@@ -81,12 +81,12 @@ final class ArchiveEvent {
     static final EventKind OPTIONAL_SKIPPED = new EventKind(
             "TM-ARC-031",
             Severity.WARN,
-            "optional repository was too slow or unreachable, and is skipped for a while: run 'tidemark copy --to' with"
+            "optional repository was too slow or unreachable, and is skipped for a while: run `tidemark copy --to NAME` with"
                     + " its name when it is back");
     static final EventKind OPTIONAL_BACK = new EventKind(
             "TM-ARC-032",
             Severity.WARN,
-            "optional repository answers again: run 'tidemark copy --to' with its name to copy what it has missed");
+            "optional repository answers again: run `tidemark copy --to NAME` with its name to copy what it has missed");
 
     static final EventKind STORE_AWAY = new EventKind(
             "TM-ARC-051",
@@ -97,7 +97,7 @@ final class ArchiveEvent {
             "TM-ARC-052",
             Severity.ERROR,
             "the store does not answer, and this standby was streaming a moment ago: the promotion continues without the"
-                    + " archive. WAL that only the archive has is not replayed. Run 'tidemark check' when the store is back");
+                    + " archive. WAL that only the archive has is not replayed. Run `tidemark check` when the store is back");
 
     static final EventKind PROMOTION_WAITS = new EventKind(
             "TM-ARC-053",

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import java.time.Duration;
@@ -123,8 +124,9 @@ final class Targets implements AutoCloseable {
             throw new RefusedForSafety(
                     where + " is a stale primary: it is on timeline " + timeline.number()
                             + ", and the archive has timeline " + later.last().number(),
-                    "stop that server, and add the new primary to the hosts. If the newer timeline was only a trial: tidemark timeline --abandon "
-                            + later.last().number());
+                    "stop that server, and add the new primary to the hosts. If the newer timeline was only a trial: "
+                            + ShownCommand.of(
+                                    "timeline", "--abandon", later.last().number()));
         }
         return highest;
     }

@@ -234,7 +234,7 @@ public final class OnlineBackup {
         server.neverArchives().ifPresent(why -> {
             throw new RefusedForSafety(
                     server.where() + " archives nothing (" + why + "): a backup without its WAL cannot be restored",
-                    "set archive_mode and archive_command (tidemark check says how) and restart the server");
+                    "set archive_mode and archive_command (`tidemark check` says how) and restart the server");
         });
         return server;
     }

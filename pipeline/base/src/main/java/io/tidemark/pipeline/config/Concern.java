@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.config;
 
+import io.tidemark.pipeline.hint.ShownCommand;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -69,8 +71,9 @@ public enum Concern {
     }
 
     /** Returns the command that helps, or that says more. */
-    public String command() {
-        return "tidemark " + command + (this == REPOSITORY_BEHIND ? " --to NAME" : "");
+    public ShownCommand command(String repository) {
+        ShownCommand shown = new ShownCommand(List.of(command.split(" ")));
+        return this == REPOSITORY_BEHIND ? shown.and("--to", repository) : shown;
     }
 
     /** Whether each repository has a finding of its own. */

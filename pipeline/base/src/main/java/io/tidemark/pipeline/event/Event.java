@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.event;
 
-import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.hint.ClusterHints;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

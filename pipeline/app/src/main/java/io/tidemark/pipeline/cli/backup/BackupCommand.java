@@ -24,6 +24,7 @@ import io.tidemark.pipeline.engine.operation.OpenedRepositories;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.TemporaryDirectory;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.sinks.decorator.Meter;
@@ -89,7 +90,8 @@ public final class BackupCommand implements Verb {
 
     @Option(
             names = "--hold",
-            description = "Keep this backup regardless of the retention policy, until `tidemark expire --release`.")
+            description =
+                    "Keep this backup regardless of the retention policy, until `tidemark expire --release LABEL`.")
     boolean hold;
 
     @Option(
@@ -213,7 +215,7 @@ public final class BackupCommand implements Verb {
             } catch (RuntimeException why) {
                 throw new StoreFailed(
                         "backup " + label + " is stored, but could not be held: " + why.getMessage(),
-                        "try again: tidemark expire --hold " + label,
+                        "try again: " + ShownCommand.of("expire", "--hold", label),
                         why);
             }
         }

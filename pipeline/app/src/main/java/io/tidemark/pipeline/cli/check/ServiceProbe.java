@@ -12,7 +12,7 @@ import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,8 +61,8 @@ public record ServiceProbe(ClusterSettings cluster, Path file, Mono<String> stat
 
     /** Returns what to do if the service reads another file. */
     public static String advice(Path served) {
-        return "one file must have all clusters: tidemark setup --config " + ShellWord.of(served)
-                + " --cluster NAME; or run `tidemark backup` from cron";
+        return "one file must have all clusters: " + ShownCommand.of("setup", "--config", served, "--cluster", "NAME")
+                + "; or run `tidemark backup` from cron";
     }
 
     /** Whether a service runs. A daemon that a command has started takes no backups, and does not count. */

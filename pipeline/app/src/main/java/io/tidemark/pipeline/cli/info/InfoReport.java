@@ -23,7 +23,7 @@ import io.tidemark.pipeline.cli.keys.AuditReport;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;

@@ -180,7 +180,7 @@ final class InfoText {
         damage.findings().stream()
                 .limit(MOST_DAMAGE)
                 .forEach(finding -> lines.add("    DAMAGED   " + Printable.of(finding.toString())));
-        count(lines, damage.findings().size() - MOST_DAMAGE, "more damaged objects; tidemark verify lists them");
+        count(lines, damage.findings().size() - MOST_DAMAGE, "more damaged objects; `tidemark verify` lists them");
     }
 
     private static void add(List<String> lines, @Nullable Recoverable moments) {

@@ -17,7 +17,6 @@ import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.page.RecoveryPage;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
@@ -94,7 +93,8 @@ public final class TimelineCommand implements Verb {
         if (undo || system != null) {
             context.hintAtNamedCluster();
             throw new UsageError(
-                    "--undo and --system-identifier need --abandon", "tidemark timeline --abandon 2 --undo");
+                    "--undo and --system-identifier need --abandon",
+                    "for example `tidemark timeline --abandon 2 --undo`");
         }
         ClusterSettings cluster = context.cluster();
         List<Answer<RecoveryMap>> answers =
@@ -103,7 +103,7 @@ public final class TimelineCommand implements Verb {
                 .map(answer -> new RepositoryMap(
                         cluster.name(),
                         answer.repository().name(),
-                        command(context, cluster),
+                        context.hints(cluster.name()),
                         answer.result(),
                         answer.failure() == null ? null : ErrorText.inOneLine(answer.failure())))
                 .toList();
@@ -179,15 +179,5 @@ public final class TimelineCommand implements Verb {
             }
             TimelineText.print(maps.get(i), context.console());
         }
-    }
-
-    /** Returns the command for the page's examples. It is as short as possible, because people read it. */
-    private static String command(CommandContext context, ClusterSettings cluster) {
-        String config = context.options().config();
-        return "tidemark"
-                + (config == null
-                        ? ""
-                        : " --config " + ShellWord.of(context.workingDirectory().resolve(config)))
-                + (context.configuration().clusters().size() == 1 ? "" : " --cluster " + ShellWord.of(cluster.name()));
     }
 }

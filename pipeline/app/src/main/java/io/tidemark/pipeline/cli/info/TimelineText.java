@@ -37,7 +37,7 @@ final class TimelineText {
         summary(repository).forEach(console.out()::println);
         RecoveryMap map = repository.map();
         if (map != null) {
-            lanes(map, new RestoreLines(repository.command(), map))
+            lanes(map, new RestoreLines(repository.hints(), map))
                     .forEach(console.verbatim().out()::println);
         }
     }
@@ -86,7 +86,7 @@ final class TimelineText {
             return List.of(
                     map.lanes().isEmpty()
                             ? "  nothing is archived or backed up yet"
-                            : "  can be restored  NOTHING on the newest timeline: run 'tidemark backup'");
+                            : "  can be restored  NOTHING on the newest timeline: run `tidemark backup`");
         }
         return List.of("  can be restored  every moment from "
                 + TIME.format(RecoveryWindow.firstSecond(

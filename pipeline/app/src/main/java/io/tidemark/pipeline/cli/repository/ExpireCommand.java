@@ -13,6 +13,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
@@ -138,8 +139,8 @@ public final class ExpireCommand implements Verb {
                     throw new RefusedForSafety(
                             "backup " + label + " stays in repository \"" + report.repository() + "\": "
                                     + backup.reasons().get(0),
-                            "`tidemark backup` takes a newer one, and `tidemark expire --release " + label
-                                    + "` ends a hold");
+                            "`tidemark backup` takes a newer one, and " + ShownCommand.of("expire", "--release", label)
+                                    + " ends a hold");
                 }
             }
         }

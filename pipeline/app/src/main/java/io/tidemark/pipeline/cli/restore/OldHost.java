@@ -15,7 +15,7 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
@@ -119,8 +119,15 @@ record OldHost(CommandContext context, RestorePlan plan) {
 
     /** Returns the line with the second command of a disaster recovery. */
     String next() {
-        return Printable.of("next        tidemark setup --adopt --cluster "
-                + context.cluster().name() + " --data-directory "
-                + ShellWord.of(plan.directory().toString()) + "    # this server has no backups until then");
+        return Printable.of("next        "
+                + ShownCommand.of(
+                                "setup",
+                                "--adopt",
+                                "--cluster",
+                                context.cluster().name(),
+                                "--data-directory",
+                                plan.directory())
+                        .line()
+                + "    # this server has no backups until then");
     }
 }

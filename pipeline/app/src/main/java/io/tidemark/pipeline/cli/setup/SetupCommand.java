@@ -138,7 +138,7 @@ public final class SetupCommand implements Verb {
         if (repository == null) {
             throw new UsageError(
                     "setup needs to know where the backups go",
-                    "tidemark setup --repository /backup/tidemark, or --repository s3://BUCKET/PREFIX. After a disaster recovery: tidemark setup --adopt");
+                    "`tidemark setup --repository /backup/tidemark`, or --repository s3://BUCKET/PREFIX. After a disaster recovery: `tidemark setup --adopt`");
         }
         RepositoryAddress address = address(context, repository);
         LocalServer server = LocalServer.find(namedDirectory(context), connection);
@@ -217,7 +217,8 @@ public final class SetupCommand implements Verb {
         changed.requireWritable();
         SetupSteps steps = new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server);
         if (!steps.hasRepository()) {
-            throw new RefusedForSafety("a repository of cluster " + name + " is missing", "tidemark check says which");
+            throw new RefusedForSafety(
+                    "a repository of cluster " + name + " is missing", "`tidemark check` says which");
         }
         steps.printChange(
                 changed,

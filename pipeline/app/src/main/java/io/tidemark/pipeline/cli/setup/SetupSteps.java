@@ -34,6 +34,7 @@ import io.tidemark.pipeline.extras.setup.NewInstallation;
 import io.tidemark.pipeline.extras.setup.PatroniSettings;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitReport;
@@ -65,17 +66,18 @@ final class SetupSteps {
 
     /** When setup takes a backup. */
     enum Backup {
-        IF_NONE(""),
+        IF_NONE(ShownCommand.of("setup")),
         /** After an upgrade was rolled back, the system has backups, but a new one shows that it is production again. */
-        ALWAYS(" --new-system"),
+        ALWAYS(ShownCommand.of("setup", "--new-system")),
         /** After a disaster recovery. Nothing expires, because the user has not yet seen that all is well. */
-        ADOPTING(" --adopt");
+        ADOPTING(ShownCommand.of("setup", "--adopt"));
 
-        /** What the next run of setup needs, to go on from here. */
-        private final String option;
+        /** The next run of setup, which goes on from here. */
+        @SuppressWarnings("ImmutableEnumChecker") // Its list is a copy that cannot be changed.
+        private final ShownCommand command;
 
-        Backup(String option) {
-            this.option = option;
+        Backup(ShownCommand command) {
+            this.command = command;
         }
     }
 
@@ -158,9 +160,7 @@ final class SetupSteps {
             repositories().forEach(one -> requireAdmitted(context, one, server));
         } catch (IntegrityFailed other) {
             throw new IntegrityFailed(
-                    String.valueOf(other.getMessage()),
-                    "after a major upgrade: " + command("setup") + " --new-system",
-                    other);
+                    String.valueOf(other.getMessage()), "after a major upgrade: `tidemark setup --new-system`", other);
         }
     }
 
@@ -281,7 +281,7 @@ final class SetupSteps {
     }
 
     void printSheetIsOld() {
-        line("note", "a restore needs these settings too: " + command("init") + " prints the recovery sheet again");
+        line("note", "a restore needs these settings too: `tidemark init` prints the recovery sheet again");
     }
 
     /** Lets the server archive. If it does so already, checks everything and takes the first backup. */
@@ -310,8 +310,7 @@ final class SetupSteps {
         }
         line(
                 "then",
-                command("setup")
-                        + backup.option
+                command(backup.command)
                         + (backup == Backup.IF_NONE ? "" : "    # this server has no backup until then"));
         return ExitCode.DONE;
     }
@@ -348,7 +347,7 @@ final class SetupSteps {
                                         && (finding.probe().equals("restore")
                                                 || finding.concern() == Concern.WAL_GIVEN_UP));
         if (checked != ExitCode.DONE) {
-            line("next", "fix what has failed, and run " + command("setup") + backup.option + " again");
+            line("next", "fix what has failed, and run " + command(backup.command) + " again");
             return checked;
         }
         if (!hasBackup) {
@@ -358,7 +357,7 @@ final class SetupSteps {
         }
         out.println();
         if (cluster.root() == null) {
-            line("next", command("init") + " prints the root: put it into the configuration");
+            line("next", "`tidemark init` prints the root: put it into the configuration");
         }
         if (cluster.schedule().isSet()) {
             ServiceProbe service = ServiceProbe.of(context);
@@ -378,7 +377,7 @@ final class SetupSteps {
                 }
             }
         }
-        line("next", command("rehearse") + "    # proves that a restore works");
+        line("next", command(ShownCommand.of("rehearse")) + "    # proves that a restore works");
         return ExitCode.DONE;
     }
 
@@ -389,11 +388,7 @@ final class SetupSteps {
         }
     }
 
-    private String command(String verb) {
-        return "tidemark " + verb
-                + (context.options().config() == null
-                        ? ""
-                        : " --config " + ShellWord.of(context.effective().file().name()))
-                + (context.configuration().clusters().size() > 1 ? " --cluster " + cluster.name() : "");
+    private String command(ShownCommand command) {
+        return context.hints(cluster.name()).line(command);
     }
 }

@@ -5,7 +5,7 @@ import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.LogQuery;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,7 +193,7 @@ record RestoreAdvice(String brings, String command) {
     }
 
     private static String command(GlobalOptions options, @Nullable TimelineId timeline, String... target) {
-        List<String> words = new ArrayList<>(List.of("tidemark"));
+        List<String> words = new ArrayList<>();
         if (options.config() != null) {
             words.addAll(List.of("--config", options.config()));
         }
@@ -206,6 +205,6 @@ record RestoreAdvice(String brings, String command) {
         if (timeline != null) {
             words.addAll(List.of("--timeline", Long.toString(timeline.number())));
         }
-        return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+        return new ShownCommand(words).line();
     }
 }

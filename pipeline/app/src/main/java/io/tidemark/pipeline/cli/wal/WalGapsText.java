@@ -4,7 +4,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
 import io.tidemark.pipeline.json.Json;
@@ -50,9 +50,9 @@ final class WalGapsText {
         }
         WalGap blocking = report.blocking();
         if (blocking != null) {
-            lines.add("  no restore can reach the newest moment until you take a new backup: tidemark backup");
+            lines.add("  no restore can reach the newest moment until you take a new backup: `tidemark backup`");
             lines.add(
-                    "  if another repository has the missing segments: tidemark copy --to " + ShellWord.of(repository));
+                    "  if another repository has the missing segments: " + ShownCommand.of("copy", "--to", repository));
         }
         return lines;
     }

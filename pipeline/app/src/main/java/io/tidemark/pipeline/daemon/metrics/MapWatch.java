@@ -6,7 +6,7 @@ import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMapReader;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
@@ -34,7 +34,7 @@ final class MapWatch {
 
     private final List<Watched> repositories = new ArrayList<>();
 
-    private record Watched(String cluster, String repository, String command, Survey<RecoveryMap> survey) {
+    private record Watched(String cluster, String repository, ClusterHints hints, Survey<RecoveryMap> survey) {
         /** The page shows the standing too, so both get the same rehearsal, and the same recovery window unless that of the map is newer. */
         private RecoveryMap current(RecoveryMap map, Standing standing) {
             for (Standing.Cluster own : standing.clusters()) {
@@ -77,7 +77,7 @@ final class MapWatch {
             return new RepositoryMap(
                     cluster,
                     repository,
-                    command,
+                    hints,
                     last.answer() == null ? null : current(last.answer(), standing),
                     isFirst
                             ? "The repository is being read for the first time. This page will show it soon."
@@ -90,7 +90,7 @@ final class MapWatch {
     /** @param files for everything that may block */
     MapWatch(List<WatchedCluster> clusters, Clock clock, Scheduler files) {
         for (WatchedCluster cluster : clusters) {
-            String command = "tidemark" + (clusters.size() == 1 ? "" : " --cluster " + ShellWord.of(cluster.name()));
+            ClusterHints hints = ClusterHints.of(null, cluster.name(), clusters.size());
             for (Place place : cluster.places()) {
                 ConfiguredRepository repository = place.repository();
                 Mono<RecoveryMap> map = Mono.usingWhen(
@@ -102,7 +102,7 @@ final class MapWatch {
                 repositories.add(new Watched(
                         cluster.name(),
                         repository.name(),
-                        command,
+                        hints,
                         new Survey<>(map, place.directory() == null ? IN_A_BUCKET : NOW_AND_THEN, clock)));
             }
         }

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.check.health.BackupAge;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -27,7 +27,9 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                                 standing,
                                 cluster,
                                 ClusterHints.of(
-                                        cluster.name(), standing.clusters().size())))
+                                        null,
+                                        cluster.name(),
+                                        standing.clusters().size())))
                         .toList(),
                 standing.expiries());
     }

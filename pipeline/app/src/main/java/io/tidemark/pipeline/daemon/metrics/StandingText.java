@@ -9,7 +9,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Duration;
@@ -85,7 +85,7 @@ final class StandingText {
             int first = facts.size();
             add(cluster);
             ClusterHints hints =
-                    ClusterHints.of(cluster.name(), standing.clusters().size());
+                    ClusterHints.of(null, cluster.name(), standing.clusters().size());
             facts.subList(first, facts.size())
                     .replaceAll(fact -> new Fact(fact.of(), fact.what(), hints.in(fact.text()), fact.tone()));
         }
@@ -149,8 +149,7 @@ final class StandingText {
                 : (finding.subject().isEmpty() ? "" : finding.subject() + ": ")
                         + (finding.leavesDoubt()
                                 ? "it is not known yet whether " + concern.sentence()
-                                : concern.sentence() + "; run "
-                                        + concern.command().replace("NAME", finding.subject()));
+                                : concern.sentence() + "; run " + concern.command(finding.subject()));
     }
 
     private static String oneLine(String message) {

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.Standing;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -125,7 +125,8 @@ record Symptoms(Standing.Cluster cluster, Instant now, Duration patience, Set<St
     private static String detail(Stream<Finding> findings) {
         return findings.map(one -> one.text() + " [" + one.name() + "]\nHINT: "
                         + Objects.requireNonNullElse(
-                                one.hint(), requireNonNull(one.concern()).command()))
+                                one.hint(),
+                                "run " + requireNonNull(one.concern()).command(one.subject())))
                 .collect(Collectors.joining("\n"));
     }
 

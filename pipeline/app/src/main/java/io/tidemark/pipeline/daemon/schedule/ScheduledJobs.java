@@ -10,7 +10,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.FileThreads;
 import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

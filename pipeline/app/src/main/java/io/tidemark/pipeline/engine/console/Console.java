@@ -3,7 +3,7 @@ package io.tidemark.pipeline.engine.console;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.engine.console;
 
 import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.failure.ClusterHints;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ClusterHints;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +22,9 @@ public record GlobalOptions(
 
     /** Returns what the commands in messages about a cluster need, so that they act on that cluster. */
     public ClusterHints hints(Configuration configuration, String about, Path workingDirectory) {
-        ClusterHints hints = ClusterHints.of(about, configuration.clusters().size());
-        return config == null || hints.options().isEmpty()
-                ? hints
-                : new ClusterHints(
-                        "--config " + ShellWord.of(workingDirectory.resolve(config)) + " " + hints.options());
+        // With /dev/null, the settings come from --set, whose values may be secrets and are not shown.
+        Path file = config == null || config.equals("/dev/null") ? null : workingDirectory.resolve(config);
+        return ClusterHints.of(file, about, configuration.clusters().size());
     }
 
     /** How much is printed on standard error besides errors. */

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.engine.console;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.json.JsonSentences;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -42,8 +42,8 @@ final class WalGapsTextTest {
                         "    backup after it        none",
                         "    cannot be restored     moments after 2026-11-22 12:00:00+00:00, until now",
                         "  1 segment is stored, but still encrypted by pg_tde: `tidemark wal convert` decrypts them",
-                        "  no restore can reach the newest moment until you take a new backup: tidemark backup",
-                        "  if another repository has the missing segments: tidemark copy --to paris");
+                        "  no restore can reach the newest moment until you take a new backup: `tidemark backup`",
+                        "  if another repository has the missing segments: `tidemark copy --to paris`");
         assertThat(JsonParser.parseString(text(report).json())
                         .getAsJsonObject()
                         .get("newestCanBeRestored")

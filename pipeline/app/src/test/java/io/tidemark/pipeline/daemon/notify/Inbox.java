@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.daemon.notify;
 
 import io.tidemark.pipeline.daemon.metrics.Standing;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Clock;
@@ -116,7 +117,8 @@ public final class ServerTimeline {
                         + ": this is a diverged old primary, or another server was promoted by mistake",
                 "back up the server on timeline " + later.timeline().number()
                         + "; or, if this one is right, say so with --timeline "
-                        + server.timeline().number() + ", or permanently with tidemark timeline --abandon "
-                        + later.timeline().number());
+                        + server.timeline().number() + ", or permanently with "
+                        + ShownCommand.of(
+                                "timeline", "--abandon", later.timeline().number()));
     }
 }

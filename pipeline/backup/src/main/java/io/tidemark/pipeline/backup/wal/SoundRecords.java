@@ -46,6 +46,6 @@ public record SoundRecords(Header backup, WalArrival.Span span) {
                                                 + WalSegmentName.of(backup.timeline(), record, size)
                                                 + " was damaged before it reached repository \"" + target.name()
                                                 + "\": the backup could not be restored",
-                                        "run tidemark backup again now, because no restore gets past that record. Then check the disk and the memory of the server")));
+                                        "run `tidemark backup` again now, because no restore gets past that record. Then check the disk and the memory of the server")));
     }
 }

@@ -154,7 +154,7 @@ public final class WalArrival {
         return new DeadlinePassed(
                 "WAL segment " + missing.segment() + " did not arrive in repository \"" + missing.target.name()
                         + "\", and nothing else did for " + patience.toSeconds() + " s: " + words,
-                "check archive_command (tidemark check), then start the backup again; backup.archive-timeout is how long it waits");
+                "check archive_command (`tidemark check`), then start the backup again; backup.archive-timeout is how long it waits");
     }
 
     private static final class Progressing {

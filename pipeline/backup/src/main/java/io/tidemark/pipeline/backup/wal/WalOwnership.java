@@ -81,6 +81,6 @@ public final class WalOwnership {
                 "WAL segment " + last + " in repository \"" + target.name()
                         + "\" was not written by the server that was backed up: the backup could not be restored with it",
                 "this server was set back in time, for example by a snapshot of its machine, or another one archives the same timeline."
-                        + " Its own WAL is refused until it is promoted to a new timeline; tidemark check says more");
+                        + " Its own WAL is refused until it is promoted to a new timeline; `tidemark check` says more");
     }
 }

@@ -79,7 +79,7 @@ public final class Health {
                     problem,
                     "restart no server with pg_tde now: it would not start. `tidemark check` says more");
         } else {
-            own.warn(concern, problem, "`" + concern.command() + "` says more");
+            own.warn(concern, problem, concern.command("NAME") + " says more");
         }
     }
 
@@ -155,8 +155,8 @@ public final class Health {
             finding = Finding.warning(
                     probe,
                     text,
-                    "check again in a few minutes: if fewer files are waiting then, the archiver is catching up; if not, `tidemark daemon"
-                            + " status` shows what is holding it up");
+                    "check again in a few minutes: if fewer files are waiting then, the archiver is catching up; if not,"
+                            + " `tidemark daemon status` shows what is holding it up");
         }
         Map<String, Long> figures = new HashMap<>(Map.of(
                 "waitingFiles", queue.files(), "waitingBytes", queue.bytes(), "oldestWaitingSeconds", age.toSeconds()));

@@ -77,7 +77,7 @@ record Objectives(Observation seen, Findings found) {
             found.warn(
                     Concern.RTO_MISSED,
                     objective + " is not proved: that takes a backup, and a passed rehearsal of all databases",
-                    "tidemark rehearse");
+                    "run `tidemark rehearse`");
         } else if (best.compareTo(rto) > 0) {
             found.warn(
                     Concern.RTO_MISSED,
@@ -118,7 +118,7 @@ record Objectives(Observation seen, Findings found) {
             found.warn(
                     Concern.REHEARSAL_OLD,
                     "the last rehearsal was " + WaitingWal.time(Duration.between(last, seen.now())) + " ago",
-                    "tidemark rehearse");
+                    "run `tidemark rehearse`");
         }
         found.otherwise(Verdict.OK, Concern.REHEARSAL_OLD);
     }

@@ -23,6 +23,7 @@ import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -68,7 +69,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
             found.warn(
                     Concern.REHEARSAL_FAILED,
                     repository + " failed its last rehearsal: " + rehearsal.problem(),
-                    "tidemark rehearse --repository " + repository.name() + " --keep");
+                    "run " + ShownCommand.of("rehearse", "--repository", repository.name(), "--keep"));
         }
         found.otherwise(rehearsal == null ? Verdict.SKIPPED : Verdict.OK, Concern.REHEARSAL_FAILED);
         found.otherwise(
@@ -106,7 +107,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
             found.warn(
                     Concern.NO_BACKUP,
                     repository + " has no backup of this cluster to restore from: WAL alone cannot be restored",
-                    "tidemark backup");
+                    "run `tidemark backup`");
         } else {
             found.ok(Concern.NO_BACKUP, "");
             if (window.gaps() > 0) {
@@ -121,7 +122,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                         text -> found.warn(
                                 Concern.PRODUCTION_UNCERTAIN,
                                 repository + ": " + text,
-                                "a restore leaves these commits out. Stop the server that writes them; or, if it is production: tidemark timeline --abandon N --undo"));
+                                "a restore leaves these commits out. Stop the server that writes them; or, if it is production: `tidemark timeline --abandon N --undo`"));
     }
 
     private void judgeGap(Outlook outlook, RecoveryWindow window) {
@@ -146,9 +147,10 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                                 repository + ": no restore gets beyond " + at(window.until()) + ", because WAL is "
                                         + (isStored ? "corrupt: " : "missing: ") + gap
                                         + (window.gaps() > 1 ? ", and more after that" : ""),
-                                "take a new backup now (tidemark backup): moments after it can be restored again. For those before it, look"
-                                        + " for the missing segments: `tidemark copy --to " + repository.name()
-                                        + "` brings what another repository has; `tidemark archive-push` stores one that is still in pg_wal")));
+                                "take a new backup now (`tidemark backup`): moments after it can be restored again. For those before it, look"
+                                        + " for the missing segments: "
+                                        + ShownCommand.of("copy", "--to", repository.name())
+                                        + " brings what another repository has; `tidemark archive-push` stores one that is still in pg_wal")));
     }
 
     private void judgeWindow(RecoveryWindow window) {
@@ -164,7 +166,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                 : Finding.warning(
                         probe,
                         text + ", and should be at most " + WaitingWal.time(allowed) + " old",
-                        "tidemark backup; find out why no backup was taken (`tidemark daemon status` for scheduled ones, otherwise cron's"
+                        "run `tidemark backup`; find out why no backup was taken (`tidemark daemon status` for scheduled ones, otherwise cron's"
                                 + " mail). If backups are meant to be less frequent, set cluster."
                                 + seen.cluster().name() + ".backup.max-age");
         found.add(
@@ -202,7 +204,8 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
         } else if (!isOld || directory != null && directory.archiver() == ArchiverProcess.RUNS) {
             found.ok(Concern.WAL_OLD, "");
         } else if (seen.by() == Observation.Observer.INFO) {
-            found.warn(Concern.WAL_OLD, text + ": either the server is idle or archiving fails", "tidemark check");
+            found.warn(
+                    Concern.WAL_OLD, text + ": either the server is idle or archiving fails", "run `tidemark check`");
         }
     }
 
@@ -228,7 +231,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                 .toList();
         Optional<Inventory> here = production.among(own.systems());
         Instant settled = seen.by() == Observation.Observer.SERVICE ? seen.now().minus(BETWEEN_LOOKS) : Instant.MAX;
-        String hint = "tidemark copy --to " + repository.name();
+        String hint = "run " + ShownCommand.of("copy", "--to", repository.name());
         boolean isBusy = repository
                 .window()
                 .map(RecoveryWindow::archived)

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.hint.ShownCommand;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Judges the objects of all systems in one repository: damage, gaps in the past, and WAL that was written twice. */
 record StoredHealth(Observation.Repository repository, Outlook outlook, Findings found) {
     private static final String BRANCHES =
-            "a server was set back in time, for example by a snapshot of its machine, or two servers archive one timeline. Find out which branch has the right rows: tidemark restore --dry-run shows both branches, and restores either one, whole, with --branch. A"
+            "a server was set back in time, for example by a snapshot of its machine, or two servers archive one timeline. Find out which branch has the right rows: `tidemark restore --dry-run` shows both branches, and restores either one, whole, with --branch. A"
                     + " server whose WAL is refused archives again once it is promoted to a new timeline; then take a backup of it."
                     + " Delete nothing: both are needed to compare";
 
@@ -69,7 +70,7 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                             + (all.size() == 1
                                     ? ""
                                     : "; and " + (all.size() - 1) + " more objects are corrupt or missing"),
-                    "take a new backup now (tidemark backup). tidemark verify says what is affected, and with --repair it takes intact objects from another repository");
+                    "take a new backup now (`tidemark backup`). `tidemark verify` says what is affected, and with --repair it takes intact objects from another repository");
         }
     }
 
@@ -81,21 +82,21 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                     Concern.TIMELINE_UNREACHABLE,
                     FailureKind.INTEGRITY,
                     where + " has WAL and no history file, so no restore can reach it",
-                    "on the server: tidemark archive-push pg_wal/" + id + ".history");
+                    "on the server: " + ShownCommand.of("archive-push", "pg_wal/" + id + ".history"));
         }
         if (timeline.missing() < 0 && timeline.segments() > 0) {
             found.warn(
                     Concern.REPOSITORY_DAMAGED,
                     where + " of system " + system.system()
                             + " begins with WAL segments that cannot be read, so its gaps are not known",
-                    "tidemark verify");
+                    "run `tidemark verify`");
         }
         if (timeline.asFound() > 0) {
             found.warn(
                     Concern.WAL_STILL_ENCRYPTED,
                     where + " has " + Plural.of(timeline.asFound(), "WAL segment")
                             + " stored still encrypted, because pg_tde's principal key was not available",
-                    "tidemark wal convert");
+                    "run `tidemark wal convert`");
         }
         if (timeline.again() > 0) {
             found.warn(
@@ -114,8 +115,9 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                     Concern.OLD_WAL_MISSING,
                     where + " lacks " + segments + (segments == 1 ? " WAL segment, " : " WAL segments, the first is ")
                             + gaps.get(0).first() + ": no restore from an earlier backup gets past it",
-                    "only the time between that segment and the next backup is lost. tidemark copy --to "
-                            + repository.name() + " brings the segments if another repository has them");
+                    "only the time between that segment and the next backup is lost. "
+                            + ShownCommand.of("copy", "--to", repository.name())
+                            + " brings the segments if another repository has them");
         }
     }
 

@@ -119,8 +119,9 @@ public record DataDirectoryProbe(
             report.warn(
                     "it belongs to " + owner + ", and check runs as " + user
                             + ": so check cannot tell whether PostgreSQL can run Tidemark",
-                    "run check as " + owner + ", the user that runs archive_command: runuser -u " + ShellWord.of(owner)
-                            + " -- tidemark check");
+                    "run `tidemark check` as " + owner
+                            + ", the user that runs archive_command; root puts this before it: runuser -u "
+                            + ShellWord.of(owner) + " --");
         }
     }
 

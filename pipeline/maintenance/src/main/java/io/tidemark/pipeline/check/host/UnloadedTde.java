@@ -7,7 +7,7 @@ import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -50,8 +50,8 @@ final class UnloadedTde {
                                 + " here, "
                                 + there.get(0)
                                 + " first: it reads garbage from them, and everything that it writes there is lost",
-                        "stop the server, add pg_tde to " + LIBRARIES + ", `tidemark tde checksums "
-                                + ShellWord.of(dataDirectory) + "`, then start it"));
+                        "stop the server, add pg_tde to " + LIBRARIES + ", "
+                                + ShownCommand.of("tde", "checksums", dataDirectory) + ", then start it"));
     }
 
     /**

@@ -4,7 +4,7 @@ import io.tidemark.pipeline.config.Advice;
 
 /** Tells users of pg_tde which of PostgreSQL's tools for standbys they must not use. */
 public final class RewindAdvice {
-    public static final String REBUILD = "tidemark restore --delta --same-cluster";
+    public static final String REBUILD = "`tidemark restore --delta --same-cluster`";
 
     private RewindAdvice() {}
 

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.store.CheckedRepository;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -71,8 +72,13 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
                                 + parent.timeline().number() + " at " + parent.end() + ", but the archive has "
                                 + commits + (commits == 1 ? " later commit" : " later commits") + " of timeline "
                                 + parent.timeline().number() + ", which the promoted server has not replayed",
-                        "a copy has those rows: tidemark restore --to DIR --timeline "
-                                + parent.timeline().number() + ". This warning ends " + WARNS_FOR.toDays()
+                        "a copy has those rows: "
+                                + ShownCommand.of(
+                                        "restore",
+                                        "--to",
+                                        "DIR",
+                                        "--timeline",
+                                        parent.timeline().number()) + ". This warning ends " + WARNS_FOR.toDays()
                                 + " days after the promotion");
             }
         }

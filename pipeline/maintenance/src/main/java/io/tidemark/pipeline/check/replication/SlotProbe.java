@@ -82,7 +82,7 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
                 NAME,
                 "no receiver streams WAL through slot \"" + receive.slot()
                         + "\", so a lost server would cost the commits of its last segment",
-                "start tidemark receive or the service, and read its log"
+                "start `tidemark receive` or the service, and read its log"
                         + (slot != null && slot.isLost()
                                 ? ". The server has invalidated the slot, and the receiver creates it anew"
                                 : "")

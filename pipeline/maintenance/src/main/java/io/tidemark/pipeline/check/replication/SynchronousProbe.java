@@ -88,7 +88,7 @@ public record SynchronousProbe(
             report.fail(
                     FailureKind.POSTGRES,
                     "all commits hang: they wait for the receiver \"" + slot + "\", which is not connected",
-                    "start tidemark receive --synchronous. To go on without it: ALTER SYSTEM RESET synchronous_standby_names; SELECT pg_catalog.pg_reload_conf();");
+                    "start `tidemark receive --synchronous`. To go on without it: ALTER SYSTEM RESET synchronous_standby_names; SELECT pg_catalog.pg_reload_conf();");
             return;
         }
         await(connection.query(EXCEPTIONS))

@@ -58,7 +58,7 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
         report.fail(
                 FailureKind.INTEGRITY,
                 checked + ": " + what,
-                "was it deleted, or the disk replaced? Take a new backup now (tidemark backup); restore from another "
+                "was it deleted, or the disk replaced? Take a new backup now (`tidemark backup`); restore from another "
                         + "repository or another backup meanwhile");
     }
 

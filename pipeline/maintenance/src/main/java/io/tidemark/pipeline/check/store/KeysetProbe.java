@@ -96,7 +96,7 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
             report.fail(
                     FailureKind.INTEGRITY,
                     repository + " has generation " + root.used() + ", another repository " + newest,
-                    "tidemark keys rotate      completes it");
+                    "`tidemark keys rotate` completes it");
         }
         List<Recipient> recipients = root.recipients();
         if (report.isEmpty()) {
@@ -110,8 +110,8 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
             report.warn(
                     repository
                             + ": no recovery key among the recipients: if the repository key is lost, so is every backup",
-                    "tidemark keys recovery-key --out recovery.key; add `- { recovery: …/recovery.key.pub }` to "
-                            + "keys.recipients; tidemark keys rotate");
+                    "`tidemark keys recovery-key --out recovery.key`; add `- { recovery: …/recovery.key.pub }` to "
+                            + "keys.recipients; `tidemark keys rotate`");
         }
     }
 }

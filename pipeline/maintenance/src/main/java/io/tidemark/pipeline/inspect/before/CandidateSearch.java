@@ -73,7 +73,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                 message,
                 searched.isKnown()
                         ? "if it has just happened, run SELECT pg_catalog.pg_switch_wal() on the server, so that it is archived. An unlogged table writes no WAL"
-                        : "no table of that name is known. A name without a schema refers to schema public; tidemark wal find --biggest shows the tables that large transactions changed");
+                        : "no table of that name is known. A name without a schema refers to schema public; `tidemark wal find --biggest` shows the tables that large transactions changed");
     }
 
     private static RemovedObjects removed(CommittedRows commit, RemovedObject.How how, RowChange.Kind kind) {

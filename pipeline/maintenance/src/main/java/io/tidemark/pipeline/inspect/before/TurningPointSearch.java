@@ -108,7 +108,7 @@ public final class TurningPointSearch {
         Supplier<RefusedForSafety> noWal = () -> new RefusedForSafety(
                 repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
                         + ", so the statement cannot be found",
-                "tidemark info shows what the repository has");
+                "`tidemark info` shows what the repository has");
         ArchivedLog log = awaitOptional(ArchivedLog.of(repository, system)).orElseThrow(noWal);
         List<LogSpan> spans = await(log.spans());
         if (spans.size() > 1 && !asked.chosen()) {
@@ -227,8 +227,8 @@ public final class TurningPointSearch {
                 .limit(MOST_NAMES)
                 .collect(Collectors.joining(", "));
         return names.isEmpty()
-                ? "nothing was dropped or truncated there; tidemark wal find shows commits and restore points"
-                : "there were: " + names + "; tidemark wal find --dropped lists all";
+                ? "nothing was dropped or truncated there; `tidemark wal find` shows commits and restore points"
+                : "there were: " + names + "; `tidemark wal find --dropped` lists all";
     }
 
     /** A removed object, with the distance between its name and the one that was searched for. */

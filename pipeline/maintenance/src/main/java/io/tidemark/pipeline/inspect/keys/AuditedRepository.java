@@ -2,7 +2,7 @@ package io.tidemark.pipeline.inspect.keys;
 
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.failure.ClusterHints;
+import io.tidemark.pipeline.hint.ClusterHints;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -63,7 +63,7 @@ final class MapSection {
         if (map.lanes().isEmpty()) {
             return;
         }
-        RestoreLines commands = new RestoreLines(repository.command(), map);
+        RestoreLines commands = new RestoreLines(repository.hints(), map);
         facts(map);
         out.open("figure");
         for (Screen screen : Screen.values()) {
@@ -83,16 +83,17 @@ final class MapSection {
         map.damage().stream()
                 .map(damage -> isServed ? "an object that a restore needs" : damage)
                 .distinct()
-                .forEach(damage -> say("Damaged: " + damage + ". Take a backup, then run tidemark verify.", "problem"));
+                .forEach(damage ->
+                        say("Damaged: " + damage + ". Take a backup, then run `tidemark verify`.", "problem"));
         map.doubts()
                 .forEach(doubt ->
-                        say(isServed ? doubt.split(": ", 2)[0] + ". tidemark timeline says more." : doubt, "doubt"));
+                        say(isServed ? doubt.split(": ", 2)[0] + ". `tidemark timeline` says more." : doubt, "doubt"));
         tables(map, commands);
     }
 
     /** Writes a paragraph that may name a command. */
     private void say(String message, String style) {
-        out.element("p", repository.hints().in(message), "class", style);
+        out.element("p", repository.hints().onPage(message), "class", style);
     }
 
     /**
@@ -128,7 +129,7 @@ final class MapSection {
         } else if (map.lanes().isEmpty()) {
             out.element("p", "Nothing is archived or backed up yet.", "class", "answer");
         } else {
-            say("The newest timeline cannot be restored. Run tidemark backup.", "answer bad");
+            say("The newest timeline cannot be restored. Run `tidemark backup`.", "answer bad");
         }
     }
 
@@ -165,7 +166,7 @@ final class MapSection {
                 "Last rehearsal",
                 last == null ? "none" : ago(map, last.finished()),
                 last == null
-                        ? repository.hints().in("run tidemark rehearse")
+                        ? repository.hints().onPage("run `tidemark rehearse`")
                         : last.passed() ? last.verdict() : "FAILED");
         out.close();
         if (last != null && !last.passed()) {

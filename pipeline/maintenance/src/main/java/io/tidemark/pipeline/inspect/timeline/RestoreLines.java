@@ -2,6 +2,8 @@ package io.tidemark.pipeline.inspect.timeline;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.production.SystemLife;
+import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
@@ -21,9 +23,9 @@ import java.util.TreeSet;
 /**
  * Builds the commands that restore the moments of a {@link RecoveryMap}.
  *
- * @param command the beginning of each command, as {@code tidemark --cluster shop}
+ * @param hints what makes a command act on the map's cluster
  */
-public record RestoreLines(String command, RecoveryMap map) {
+public record RestoreLines(ClusterHints hints, RecoveryMap map) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter FINE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS", Locale.ROOT)
@@ -83,7 +85,7 @@ public record RestoreLines(String command, RecoveryMap map) {
     }
 
     private String begin() {
-        return command + " restore --to /srv/copy";
+        return hints.line(ShownCommand.of("restore", "--to", "/srv/copy"));
     }
 
     /**

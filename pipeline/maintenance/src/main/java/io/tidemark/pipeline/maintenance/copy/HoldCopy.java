@@ -96,7 +96,7 @@ final class HoldCopy {
         route.copy(step.objects());
         ObjectName hold = ObjectNames.hold(system, step.label());
         if (awaitOptional(route.to.store().stat(hold)).isEmpty()) {
-            route.problems.add(hold, "it cannot be read: hold the backup with tidemark expire --hold");
+            route.problems.add(hold, "it cannot be read: hold the backup with `tidemark expire --hold LABEL`");
         } else if (new Holds(route.writer).bringBack(route.to, system, step.label()) != HoldReport.Standing.REMOVED) {
             tell(step);
         }

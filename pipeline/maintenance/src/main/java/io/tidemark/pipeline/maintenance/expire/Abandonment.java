@@ -64,7 +64,7 @@ public record Abandonment(MarkWriter writer) {
         if (decision == Decision.ABANDON && all.stream().noneMatch(found -> hasAnother(found, marks, timeline))) {
             throw new RefusedForSafety(
                     "timeline " + timeline.number() + " is the only one left that a backup leads to",
-                    "take a backup of production first, or take back an earlier decision: tidemark timeline --abandon N --undo");
+                    "take a backup of production first, or take back an earlier decision: `tidemark timeline --abandon N --undo`");
         }
         int number = number(marks.last().get(timeline), decision);
         String line = "{\"format\":1,\"timeline\":" + timeline.number() + ",\"number\":" + number + ",\"abandoned\":"

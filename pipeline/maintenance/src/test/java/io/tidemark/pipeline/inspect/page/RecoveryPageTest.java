@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
 import io.tidemark.pipeline.inspect.timeline.SampleMap;
@@ -85,8 +86,8 @@ final class RecoveryPageTest {
                 List.of(SampleMap.point("22T02:00", "a day later")),
                 List.of());
 
-        Document page = parsed(RecoveryPage.file(
-                List.of(new RepositoryMap("shop", "nas", "tidemark", SampleMap.map(List.of(lane), window), null))));
+        Document page = parsed(RecoveryPage.file(List.of(
+                new RepositoryMap("shop", "nas", ClusterHints.NONE, SampleMap.map(List.of(lane), window), null))));
 
         Element restorable = first(page, "rect", "good");
         assertThat(number(first(page, "line", "life"), "x2"))
@@ -168,8 +169,8 @@ final class RecoveryPageTest {
     @Test
     void repositoryThatCannotBeRead_saysWhy_andAnEmptyOneThatItIsEmpty() throws Exception {
         Document page = parsed(RecoveryPage.file(List.of(
-                new RepositoryMap("shop", "nas", "tidemark", null, "cannot open \"nas\": <no such host>"),
-                new RepositoryMap("shop", "s3", "tidemark", SampleMap.map(List.of(), null), null))));
+                new RepositoryMap("shop", "nas", ClusterHints.NONE, null, "cannot open \"nas\": <no such host>"),
+                new RepositoryMap("shop", "s3", ClusterHints.NONE, SampleMap.map(List.of(), null), null))));
 
         assertThat(texts(page, "p"))
                 .contains("cannot open \"nas\": <no such host>", "Nothing is archived or backed up yet.");
@@ -187,7 +188,7 @@ final class RecoveryPageTest {
         String page = RecoveryPage.file(List.of(new RepositoryMap(
                 "shop",
                 "s3",
-                "tidemark",
+                ClusterHints.NONE,
                 new RecoveryMap(
                         map.at(),
                         map.lanes(),

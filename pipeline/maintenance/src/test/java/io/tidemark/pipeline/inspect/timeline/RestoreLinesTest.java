@@ -2,6 +2,7 @@ package io.tidemark.pipeline.inspect.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.inspect.timeline.RestoreLines.Stretch;
 import java.time.Instant;
@@ -18,7 +19,7 @@ final class RestoreLinesTest {
                     SampleMap.point("09T10:00", "it's"),
                     SampleMap.point("14T10:00", "twice")));
     private final RecoveryMap map = Objects.requireNonNull(sample.map());
-    private final RestoreLines lines = new RestoreLines(sample.command(), map);
+    private final RestoreLines lines = new RestoreLines(sample.hints(), map);
 
     private String at(Lane lane, Instant moment) {
         return lines.of(lane).stream()
@@ -60,10 +61,10 @@ final class RestoreLinesTest {
     void clusterWithOneTimeline_needsNoNumber() {
         RecoveryMap one = SampleMap.map(map.lanes().subList(0, 1), null);
 
-        assertThat(new RestoreLines("tidemark --cluster shop", one)
+        assertThat(new RestoreLines(ClusterHints.of(null, "shop", 2), one)
                         .of(one.lanes().get(0))
                         .get(0)
                         .at(SampleMap.at("02T00:00")))
-                .isEqualTo("tidemark --cluster shop restore --to /srv/copy --time '2026-11-02 00:00:00Z'");
+                .isEqualTo("tidemark restore --cluster shop --to /srv/copy --time '2026-11-02 00:00:00Z'");
     }
 }

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Backup;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Cause;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
@@ -91,7 +92,7 @@ public final class SampleMap {
         return new RepositoryMap(
                 "years",
                 "s3",
-                "tidemark",
+                ClusterHints.NONE,
                 map(lanes, new Span(lanes.get(0).spans().get(0).from(), NOW)),
                 null);
     }
@@ -123,7 +124,7 @@ public final class SampleMap {
         return new RepositoryMap(
                 cluster,
                 "nas",
-                "tidemark",
+                ClusterHints.NONE,
                 map(
                         List.of(first(points), second, third),
                         new Span(at("08T02:15"), third.spans().get(0).until())),

@@ -82,6 +82,6 @@ public final class ServerErrors {
     private static String privilege(String message) {
         return message.contains("replication") || message.contains("WAL sender") || message.contains("REPLICATION")
                 ? "let the role of this connection replicate: ALTER ROLE name REPLICATION"
-                : "grant the role what it lacks; tidemark check prints the SQL";
+                : "grant the role what it lacks; `tidemark check` prints the SQL";
     }
 }

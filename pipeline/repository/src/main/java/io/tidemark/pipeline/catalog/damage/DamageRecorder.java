@@ -28,11 +28,11 @@ public final class DamageRecorder implements SealedObjects.DamageWitness {
     private static final EventKind RECORDED = new EventKind(
             "TM-DAM-001",
             Severity.ERROR,
-            "an object is corrupt or missing, and the repository remembers that; tidemark verify says what is affected");
+            "an object is corrupt or missing, and the repository remembers that; `tidemark verify` says what is affected");
     private static final EventKind NOT_RECORDED = new EventKind(
             "TM-DAM-002",
             Severity.ERROR,
-            "an object is corrupt or missing, and that was not recorded; run tidemark verify with an identity that may write");
+            "an object is corrupt or missing, and that was not recorded; run `tidemark verify` with an identity that may write");
 
     /** The command that has met the damage waits meanwhile. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -109,7 +109,7 @@ public final class ParallelTimelines {
                         .map(one -> "--timeline " + one.timeline().number())
                         .collect(Collectors.joining(" or "))
                 + " or --timeline " + newest.number()
-                + ". To decide for good, stop the server that is not production, and name its timeline: tidemark timeline --abandon N";
+                + ". To decide for good, stop the server that is not production, and name its timeline: `tidemark timeline --abandon N`";
     }
 
     /** Returns what shows that a timeline was in use after a time, beside the path. Empty if nothing does. */

@@ -352,7 +352,7 @@ public final class SealedReading {
                 ? foreign
                 : new ForeignObject(
                         foreign.getMessage()
-                                + "; or it is encrypted with a newer generation of the keyset, which cannot be decrypted here (tidemark keys status)",
+                                + "; or it is encrypted with a newer generation of the keyset, which cannot be decrypted here (`tidemark keys status`)",
                         foreign);
     }
 }

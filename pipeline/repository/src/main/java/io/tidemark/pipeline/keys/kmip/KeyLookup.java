@@ -242,7 +242,7 @@ public final class KeyLookup {
                         + String.join(
                                 ", ",
                                 ids.stream().map(UniqueIdentifier::toString).toList()),
-                "select one by its identifier; `tidemark kmip locate --name` shows them",
+                "select one by its identifier; `tidemark kmip locate --name NAME` shows them",
                 null);
     }
 

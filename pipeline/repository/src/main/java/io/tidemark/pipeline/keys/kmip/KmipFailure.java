@@ -10,6 +10,7 @@ import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.declaration.KeyServerSettings;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.hint.ShownCommand;
 import java.util.regex.Pattern;
 
 /** Says what a failure of the KMIP client means for somebody who needs a key. */
@@ -49,14 +50,14 @@ public final class KmipFailure {
     /**
      * Returns the failure with a hint how to find out whether the server has carried out the request, if that is not known.
      *
-     * @param look the subcommand of {@code tidemark kmip} that shows it
+     * @param look the command that shows it
      */
-    public static KeysFailed inDoubt(KeysFailed failure, String look) {
+    public static KeysFailed inDoubt(KeysFailed failure, ShownCommand look) {
         return failure.getCause() instanceof KmipException cause && cause.isInDoubt()
                 ? new KeysFailed(
                         failure.reason(),
                         String.valueOf(failure.getMessage()),
-                        "`tidemark kmip " + look + "` shows its state; run that before you try again",
+                        look + " shows its state; run that before you try again",
                         failure)
                 : failure;
     }

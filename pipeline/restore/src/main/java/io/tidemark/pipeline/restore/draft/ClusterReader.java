@@ -20,6 +20,7 @@ import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Restorable;
@@ -141,7 +142,7 @@ final class ClusterReader {
                 .flatMap(system -> system.inventory().manifests().keySet().stream())
                 .map(BackupLabel::toString)
                 .toList();
-        return labels.isEmpty() ? "make one with tidemark backup" : "it has: " + String.join(", ", labels);
+        return labels.isEmpty() ? "make one with `tidemark backup`" : "it has: " + String.join(", ", labels);
     }
 
     private Flux<Header> headers(Restorable system) {
@@ -160,8 +161,8 @@ final class ClusterReader {
     private boolean hasExpired(Restorable system, BackupLabel label) {
         boolean expired = tombstone(system, label) != null;
         if (expired) {
-            note("backup " + label + " has expired and was not considered; `tidemark expire --undo " + label
-                    + "` brings it back");
+            note("backup " + label + " has expired and was not considered; "
+                    + ShownCommand.of("expire", "--undo", label) + " brings it back");
         }
         return expired;
     }
@@ -170,8 +171,8 @@ final class ClusterReader {
     private void noteExpired(Restorable system, BackupLabel label) {
         Tombstone tombstone = tombstone(system, label);
         if (tombstone != null) {
-            note("backup " + label + " has expired and is deleted from " + tombstone.until()
-                    + " on: keep it with `tidemark expire --undo " + label + "`");
+            note("backup " + label + " has expired and is deleted from " + tombstone.until() + " on: keep it with "
+                    + ShownCommand.of("expire", "--undo", label));
         }
     }
 

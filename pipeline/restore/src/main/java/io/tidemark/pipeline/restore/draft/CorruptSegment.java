@@ -21,7 +21,7 @@ public record CorruptSegment(WalSegmentName segment, RuntimeException why) {
                 .orElse("--lsn with a position before " + start);
         return new IntegrityFailed(
                 "WAL " + segment + " on the way to the target cannot be used: " + why.getMessage(),
-                "tidemark verify --repair takes it from another repository, and tidemark archive-push from a pg_wal that still"
+                "`tidemark verify --repair` takes it from another repository, and `tidemark archive-push` from a pg_wal that still"
                         + " has it. You can restore to an earlier point: " + earlier,
                 why);
     }

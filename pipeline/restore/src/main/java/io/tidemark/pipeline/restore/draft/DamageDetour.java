@@ -56,7 +56,7 @@ public record DamageDetour(RecoveryGoal goal, Draft draft) {
             }
         }
         return draft.noting(
-                corrupt + ": the restore fails if it needs the damaged part; tidemark verify --repair may help");
+                corrupt + ": the restore fails if it needs the damaged part; `tidemark verify --repair` may help");
     }
 
     /**

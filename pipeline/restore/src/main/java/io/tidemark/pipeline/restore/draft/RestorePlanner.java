@@ -361,7 +361,7 @@ public final class RestorePlanner {
         if (!closed.isEmpty()) {
             all.add("WAL segments on the way that are stored under pg_tde's encryption: " + closed.size() + ", "
                     + closed.get(0)
-                    + " first: archive-get decrypts them, and their keys are available here; tidemark wal convert stores them like"
+                    + " first: archive-get decrypts them, and their keys are available here; `tidemark wal convert` stores them like"
                     + " all other segments");
         }
         return all;

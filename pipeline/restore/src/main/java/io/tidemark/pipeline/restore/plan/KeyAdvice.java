@@ -31,7 +31,7 @@ record KeyAdvice(RestoreRequest request, Supplier<List<String>> configuration, S
                     + SameCommand.of(request.with(asked.with(KeyChoice.Origins.AT_STAND_INS)), configuration.get());
         }
         if (request.destination().standby() != null) {
-            return "A standby needs the keys of its primary. If the primary has newer keys than the backup, take a backup there: tidemark backup";
+            return "A standby needs the keys of its primary. If the primary has newer keys than the backup, take a backup there: `tidemark backup`";
         }
         return (lacking.databases().isEmpty()
                         ? "If the key is lost, this command puts all databases under a new one"

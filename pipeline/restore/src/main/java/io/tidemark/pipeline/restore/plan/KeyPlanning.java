@@ -297,7 +297,7 @@ final class KeyPlanning {
                 throw new IntegrityFailed(
                         "WAL " + segment + " on the way to the target, stored under pg_tde's encryption, cannot be read"
                                 + " to its end: whether it can be replayed under another principal key is not known",
-                        "tidemark wal convert says what is wrong with it; you can restore to an earlier point: --lsn with a position"
+                        "`tidemark wal convert` says what is wrong with it; you can restore to an earlier point: --lsn with a position"
                                 + " in an earlier segment");
             }
         }

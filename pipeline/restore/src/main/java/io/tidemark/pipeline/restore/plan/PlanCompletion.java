@@ -210,7 +210,7 @@ public final class PlanCompletion {
         if (!failures.isEmpty() && request.destination().onto() != Destination.Onto.NOTHING) {
             notes.add("the old cluster may have archived its last WAL only into \""
                     + draft.source().name()
-                    + "\": when the other repositories are back, fill each with tidemark copy --to NAME");
+                    + "\": when the other repositories are back, fill each with `tidemark copy --to NAME`");
         }
         requireNotKept(contents.config(), root, old.files());
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config()));

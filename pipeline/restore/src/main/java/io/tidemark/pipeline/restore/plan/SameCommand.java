@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.restore.request.ConfigChoice;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
@@ -14,7 +14,6 @@ import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Returns the command for the same restore from another backup, or with other keys. The user can type it. */
 final class SameCommand {
@@ -36,7 +35,7 @@ final class SameCommand {
 
     /** @param configuration the options that lead to the configuration, each with its value */
     static String of(RestoreRequest request, List<String> configuration) {
-        List<String> words = new ArrayList<>(List.of("tidemark"));
+        List<String> words = new ArrayList<>();
         for (int i = 0; i + 1 < configuration.size(); i += 2) {
             if (!configuration.get(i).equals(RestoreCommandLine.AS_OF)) {
                 words.addAll(configuration.subList(i, i + 2));
@@ -88,7 +87,7 @@ final class SameCommand {
                     List.of("--wal-from", request.destination().old().walFrom().toString()));
         }
         request.destination().old().consents().stream().sorted().forEach(consent -> words.add(consent.toString()));
-        return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+        return new ShownCommand(words).line();
     }
 
     private static List<String> standby(Standby standby) {

@@ -188,7 +188,7 @@ final class ServerPlan {
                 .replace(", and the server archives it", ""));
         notes.add(
                 "the repository is read as it was, so archive_mode is off: the server cannot see which timelines are taken. Do not let it archive"
-                        + " into this repository. Configure a new one, run tidemark init, switch archiving on, and take a backup");
+                        + " into this repository. Configure a new one, run `tidemark init`, switch archiving on, and take a backup");
     }
 
     /**
@@ -226,7 +226,8 @@ final class ServerPlan {
                 && !hasNothingToReplay()
                 && draft.replayEnd()
                         .isAfter(draft.walEnd().plus(-draft.segmentSize().bytes()))) {
-            notes.add("the last WAL, up to " + streamed + ", comes from the pieces that tidemark receive has streamed");
+            notes.add(
+                    "the last WAL, up to " + streamed + ", comes from the pieces that `tidemark receive` has streamed");
         }
         if (request.destination().standby() != null) {
             StandbyPlan standby = new StandbyPlan(request.destination().standby(), draft);

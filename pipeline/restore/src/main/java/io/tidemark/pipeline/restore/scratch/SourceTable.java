@@ -107,7 +107,7 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
                                 + (member.kind().equals("f")
                                         ? "a foreign table, whose rows are on another server"
                                         : "not a table"),
-                        "name the tables that have the rows, or look at the copy yourself: tidemark rehearse --keep");
+                        "name the tables that have the rows, or look at the copy yourself: `tidemark rehearse --keep`");
             }
             if (member.kind().equals("r") && member.persistence().equals("u")) {
                 throw new RefusedForSafety(

@@ -83,7 +83,7 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
         List<String> names = new ArrayList<>(RecoverySettings.ofCopies());
         settings.forEach(setting -> names.add(setting.name()));
         return ADOPTION + "ALTER SYSTEM RESET each of " + String.join(", ", names)
-                + ", and start it again. If archiving was set with ALTER SYSTEM, as setup does, tidemark check says how to set it again";
+                + ", and start it again. If archiving was set with ALTER SYSTEM, as setup does, `tidemark check` says how to set it again";
     }
 
     /** Returns the planned settings, with these in the place of those of the same names. */

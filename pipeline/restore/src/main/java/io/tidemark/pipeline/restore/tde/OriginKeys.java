@@ -88,7 +88,7 @@ final class OriginKeys implements AutoCloseable {
                         missing -> new IntegrityFailed(
                                 "capture " + capture.capture()
                                         + " of pg_tde's files is missing, which the backup names",
-                                "another repository may have it: --repository; tidemark copy fills this one",
+                                "another repository may have it: --repository; `tidemark copy` fills this one",
                                 missing)));
     }
 

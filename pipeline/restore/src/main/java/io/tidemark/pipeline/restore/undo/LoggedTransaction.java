@@ -92,7 +92,7 @@ public record LoggedTransaction(
                                             : " is a part of transaction " + end.xid()),
                     end != null && end.how() == TransactionEnd.How.SUBTRANSACTION
                             ? "name that one: --xid " + end.xid()
-                            : "tidemark wal find lists transactions");
+                            : "`tidemark wal find` lists transactions");
         }
         Set<Long> xids = new HashSet<>(end.subtransactions());
         xids.add(xid);

@@ -19,6 +19,7 @@ import io.tidemark.kmip.message.operation.Register;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.keys.kmip.HiddenKey;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
@@ -121,7 +122,7 @@ public final class KeyCreation {
         } catch (KeysFailed failure) {
             throw failure.getCause() instanceof KmipException refused && KmipFailure.isNameTaken(refused)
                     ? taken(name, failure)
-                    : KmipFailure.inDoubt(failure, "locate --name " + name);
+                    : KmipFailure.inDoubt(failure, ShownCommand.of("kmip", "locate", "--name", name));
         }
         try {
             if (then == Then.ACTIVATE) {
@@ -144,8 +145,9 @@ public final class KeyCreation {
     private static RefusedForSafety taken(String name, KeysFailed refused) {
         return new RefusedForSafety(
                 "the server refuses a second key named \"" + name + "\", and nothing was made: " + refused.getMessage(),
-                "the first one belongs to another owner, was destroyed, or was made just now: `tidemark kmip locate"
-                        + " --name " + name + "` shows it if we may see it. Choose another name");
+                "the first one belongs to another owner, was destroyed, or was made just now: "
+                        + ShownCommand.of("kmip", "locate", "--name", name)
+                        + " shows it if we may see it. Choose another name");
     }
 
     /**

@@ -11,6 +11,7 @@ import io.tidemark.kmip.message.operation.Destroy;
 import io.tidemark.kmip.message.operation.Revoke;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipFailure;
@@ -56,7 +57,9 @@ public final class KeyLifecycle {
 
     private Optional<Entry> change(Entry key, RequestPayload<UniqueIdentifier> request) {
         awaitDone(service.ask(request)
-                .onErrorMap(KeysFailed.class, failure -> KmipFailure.inDoubt(failure, "get " + key.id())));
+                .onErrorMap(
+                        KeysFailed.class,
+                        failure -> KmipFailure.inDoubt(failure, ShownCommand.of("kmip", "get", key.id()))));
         try {
             return Optional.of(await(new KeyLookup(service).entry(key.id())));
         } catch (KeysFailed failure) {

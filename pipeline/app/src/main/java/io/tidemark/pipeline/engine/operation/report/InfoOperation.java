@@ -86,7 +86,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                     own.map(Recoverable::problem)
                             .filter(why -> !why.isEmpty())
                             .map(why -> new IntegrityFailed(
-                                    "the recovery window cannot be determined: " + why, "tidemark check"))
+                                    "the recovery window cannot be determined: " + why, "run `tidemark check`"))
                             .orElse(null),
                     rehearsals);
         }

@@ -155,7 +155,7 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
     private void openOthers(Repository target, List<Repository> sources) {
         RuntimeException failure = new UsageError(
                 "--repair needs a second repository, and only \"" + target.name() + "\" is configured",
-                "take a new backup instead (tidemark backup): it stores again what was in the damaged packs");
+                "take a new backup instead (`tidemark backup`): it stores again what was in the damaged packs");
         for (RepositorySettings settings : context.configuration().repositories(List.of())) {
             if (!settings.name().equals(target.name())) {
                 try {
@@ -189,8 +189,8 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
                                     ? "repository " + damaged.get(0) + " is"
                                     : "repositories " + String.join(", ", damaged) + " are")
                             + " damaged: " + first,
-                    "take a new backup now (tidemark backup): it stores again what was in the damaged packs. With a second"
-                            + " repository, tidemark verify --repair fixes the old backups too");
+                    "take a new backup now (`tidemark backup`): it stores again what was in the damaged packs. With a second"
+                            + " repository, `tidemark verify --repair` fixes the old backups too");
         }
         return Stream.concat(
                         all.stream().map(Verified::failure).filter(Objects::nonNull),
