@@ -60,7 +60,7 @@ public final class Cluster implements AutoCloseable {
     private @Nullable PgTde tde;
     private boolean keysLater;
     private boolean hasTestClock;
-    private @Nullable Warnings warnings;
+    private Warnings warnings = new Warnings(ExpectedWarnings.ofThisScenario());
 
     /** @param repositories names of the repositories; a {@code ?} after a name makes it optional */
     public Cluster(TestEnvironment environment, int major, List<String> repositories) {
@@ -135,7 +135,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Makes {@link #close} fail if a command of {@link #run} or a server's log has a warning or an error of Tidemark.
+     * Allows only these warnings and errors, in place of the {@link ExpectedWarnings}. Any other one, of a command of {@link #run} or in a
+     * server's log, makes {@link #close} fail.
      *
      * @param expected a line may appear if it has one of these texts, such as a code
      */
@@ -444,9 +445,7 @@ public final class Cluster implements AutoCloseable {
             throw new AssertionError(
                     "tidemark " + verb + " ended with exit code " + outcome.exit() + "\n" + outcome.said());
         }
-        if (warnings != null) {
-            warnings.read(verb, outcome.said());
-        }
+        warnings.read(verb, outcome.said());
         return outcome;
     }
 
@@ -727,15 +726,12 @@ public final class Cluster implements AutoCloseable {
         servers.forEach(PostgresServer::close);
         killDaemons();
         killProcesses(List.of("receive"));
-        Warnings seen = warnings;
-        warnings = null;
-        if (seen != null) {
-            seen.readLogs(directory.resolve("log"));
-        }
-        ScratchDirectory.delete(directory);
-        if (seen != null) {
-            seen.requireNone();
-        }
+        // A cluster may be closed twice.
+if (Files.isDirectory(directory.resolve("log"))) {
+ warnings.readLogs(directory.resolve("log"));
+}
+ScratchDirectory.delete(directory);
+warnings.requireNone();
     }
 
     /**

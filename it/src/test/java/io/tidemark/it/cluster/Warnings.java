@@ -1,5 +1,6 @@
 package io.tidemark.it.cluster;
 
+import java.nio.file.StandardOpenOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -16,12 +17,13 @@ final class Warnings {
     /** A line of the log, of archive_command or of a report, and what Java and Netty print by themselves. */
     private static final Pattern WARNING =
             Pattern.compile("^\\d{4}-\\S+T\\S+ (WARN|ERROR) |tidemark: (warning|error): |^ *(WARN|FAIL) "
-                    + "|^WARNING: |^SLF4J|VM warning: |^Exception in thread |LEAK: ");
+                    + "|^WARNING: |^SLF4J|VM warning: |^Exception in thread ");
 
-    /** No scenario may expect this: it is a fault of the text. */
+    /** No scenario may expect this, nor a leak: it is a fault of the text. */
     private static final String ESCAPED_HINT = "\\u000aHINT";
 
-    private final List<String> expected;
+    private final String scenario = ExpectedWarnings.scenario();
+private final List<String> expected;
     private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
 
     /** @param expected a warning may appear if its line has one of these texts, such as a code */
@@ -31,8 +33,7 @@ final class Warnings {
 
     void read(String source, String text) {
         text.lines()
-                .filter(line -> line.contains(ESCAPED_HINT)
-                        || WARNING.matcher(line).find() && expected.stream().noneMatch(line::contains))
+                .filter(line -> line.contains(ESCAPED_HINT) || line.contains("LEAK: ") || WARNING.matcher(line).find() && expected.stream().noneMatch(line::contains))
                 .forEach(line -> unexpected.add(source + ": " + line));
     }
 
@@ -49,8 +50,19 @@ final class Warnings {
     }
 
     void requireNone() {
-        if (!unexpected.isEmpty()) {
-            throw new AssertionError("warnings that the scenario does not expect:\n" + String.join("\n", unexpected));
-        }
+        List<String> lines = List.copyOf(unexpected);
+unexpected.clear();
+String collection = System.getenv("TEST_WARNINGS");
+if (lines.isEmpty()) {
+ return;
+}
+if (collection == null) {
+ throw new AssertionError("warnings that " + scenario + " does not expect (expected-warnings.txt):\n" + String.join("\n", lines));
+}
+try {
+ Files.write(Path.of(collection), lines.stream().map(line -> scenario + " " + line).toList(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+} catch (IOException e) {
+ throw new UncheckedIOException(e);
+}
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.it.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
@@ -34,5 +35,14 @@ final class WarningsTest {
                 """);
 
         warnings.requireNone();
+    }
+
+    @Test
+    void scenario_expectsWhatItsOwnLinesAndThoseOfAllName() {
+        String file = "# One: no\n*: slow\nOne: TM-ARC-004 | is: away\nTwo: *\n";
+
+        assertThat(ExpectedWarnings.scenario()).isEqualTo("WarningsTest");
+        assertThat(ExpectedWarnings.of("One", file)).containsExactly("slow", "TM-ARC-004", "is: away");
+        assertThat(ExpectedWarnings.of("Two", file)).containsExactly("slow", "");
     }
 }

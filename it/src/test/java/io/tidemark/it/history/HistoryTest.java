@@ -67,4 +67,16 @@ final class HistoryTest {
         Layout drawn = Layout.drawn(Histories.random(seed));
         brief.run(seed, seed % 5 == 0 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), Gaps::run);
     }
+
+    static LongStream seedsOfLostHosts() {
+        return AskedSeeds.or("1-" + Effort.scaled(1, 50));
+    }
+
+    /** Every other history has a bucket, and with pg_tde a key server. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfLostHosts")
+    void lostHost_comesBackWithItsRepositories_byTheTwoCommands(long seed) throws Exception {
+        Layout drawn = Layout.drawn(Histories.random(seed));
+        brief.run(seed, seed % 2 == 1 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), LostHosts::run);
+    }
 }

@@ -194,13 +194,15 @@ final class Restores {
                 .as("the restore has succeeded")
                 .isTrue();
         production.linkConfiguration(production.data());
-        history.ledger()
-                .goOnFrom(
-                        verified(production.server(), target, null),
-                        production.clock().now());
+        goOnAt(target);
     }
 
-    /** Restores over production, which is stopped. That must succeed. */
+    /** Starts the restored production, which must have the rows of the target. */
+void goOnAt(Target target) throws SQLException {
+history.ledger().goOnFrom(verified(production.server(), target, null), production.clock().now());
+}
+
+/** Restores over production, which is stopped. That must succeed. */
     void replace(List<String> words, Target target) throws IOException, SQLException {
         assertThat(replaced(words, target, production.directories()))
                 .as("the restore has succeeded")
@@ -224,10 +226,7 @@ final class Restores {
         if (production.hasMountedWal()) {
             assertThat(Mounts.below(production.data())).as("mount points").containsExactly(wal);
         }
-        history.ledger()
-                .goOnFrom(
-                        verified(production.server(), target, null),
-                        production.clock().now());
+        goOnAt(target);
     }
 
     /**

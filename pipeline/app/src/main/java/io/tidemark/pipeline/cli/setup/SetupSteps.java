@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.setup;
 
+import io.tidemark.pipeline.check.replication.SynchronousProbe;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
@@ -338,11 +339,14 @@ final class SetupSteps {
             ArchiveSettings.wakeArchiver(session);
             return session;
         });
-        // The service is started after setup, and the first backup comes next.
+        ServiceProbe service = ServiceProbe.of(context);
+boolean streamsLater = cluster.receive().runner() == ReceiveRules.Runner.SERVICE && !service.runs();
+// The service is started after setup, and the first backup comes next.
         ExitCode checked = new CheckCommand()
                 .runBriefly(
                         context,
                         finding -> finding.probe().equals("schedule")
+|| streamsLater && (finding.probe().equals(SynchronousProbe.NAME) || finding.concern() == Concern.RECEIVER_STOPPED)
                                 || !hasBackup
                                         && (finding.probe().equals("restore")
                                                 || finding.concern() == Concern.WAL_GIVEN_UP));
@@ -359,8 +363,7 @@ final class SetupSteps {
         if (cluster.root() == null) {
             line("next", "`tidemark init` prints the root: put it into the configuration");
         }
-        if (cluster.schedule().isSet()) {
-            ServiceProbe service = ServiceProbe.of(context);
+        if (cluster.schedule().isSet() || streamsLater) {
             Optional<Path> other = service.otherFile();
             if (other.isPresent()) {
                 warnOfOtherFile(other.get());
@@ -369,7 +372,10 @@ final class SetupSteps {
             if (service.runs()) {
                 line("schedule", "the running service takes the scheduled backups");
             } else {
-                line("next", "sudo systemctl enable --now tidemark    # the service takes the scheduled backups");
+                line("next", "sudo systemctl enable --now tidemark    # the service " + (cluster.schedule().isSet() ? "takes the scheduled backups" : "streams the WAL"));
+if (streamsLater && cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
+ line("WARNING", "all commits wait until the service runs, because its receiver is synchronous. Then run `tidemark check`");
+}
                 if (!service.file().equals(ConfigurationReader.file(null, Map.of(), context.workingDirectory()))) {
                     line(
                             "note",
