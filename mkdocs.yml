@@ -68,6 +68,7 @@ nav:
       - operate/keys.md
       - operate/kms.md
       - operate/pg_tde.md
+      - operate/pg_tde-tools.md
       - operate/sizing.md
       - operate/switchover.md
       - Major upgrades: operate/upgrades.md
@@ -78,6 +79,7 @@ nav:
       - Rehearse and extract: recover/rehearse.md
       - recover/undo.md
       - Copies and standbys: recover/copies.md
+      - Restore with pg_tde: recover/pg_tde-restores.md
       - recover/disaster-recovery.md
       - recover/server-configuration.md
       - The old cluster: recover/old-cluster.md
