@@ -71,7 +71,7 @@ nav:
       - operate/pg_tde-tools.md
       - operate/sizing.md
       - operate/switchover.md
-      - Major upgrades: operate/upgrades.md
+      - Upgrades: operate/upgrades.md
   - Recover:
       - recover/on-call.md
       - recover/troubleshooting.md
