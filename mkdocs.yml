@@ -11,7 +11,7 @@ validation:
 hooks:
   - .ci/manual_hooks.py
 
-# The other pages directly below docs only point from an old path to the new one.
+# The other pages directly below docs only point from a path in an old message to the new one. The site has redirects instead.
 exclude_docs: |
   /*.md
   !/index.md

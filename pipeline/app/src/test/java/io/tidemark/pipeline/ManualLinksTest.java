@@ -28,17 +28,15 @@ final class ManualLinksTest {
     private static final Pattern HEADLINE = Pattern.compile("\\*\\*[0-9.]+( m?s)?\\*\\*");
 
     /**
-     * Pages that earlier versions name directly below {@code docs}: in messages, on printed recovery sheets, and in the unit, the
-     * alert rules, the dashboard and the chart's values. Each of these paths keeps a pointer to the page.
+     * Pages that earlier versions name directly below {@code docs}: in messages, on printed recovery sheets, and in the alert
+     * rules. Each of these paths keeps a pointer to the page.
      */
     private static final List<String> MOVED = List.of(
-            "operate/daemon.md",
             "operate/kms.md",
             "operate/monitoring.md",
             "operate/notifications.md",
             "operate/pg_tde.md",
             "operate/repositories.md",
-            "platforms/kubernetes.md",
             "platforms/patroni.md",
             "recover/branches.md",
             "recover/copies.md",
