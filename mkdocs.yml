@@ -11,7 +11,7 @@ validation:
 hooks:
   - .ci/manual_hooks.py
 
-# The other pages directly below docs only point from an old path to the new one.
+# The other pages directly below docs only point from a path in an old message to the new one. The site has redirects instead.
 exclude_docs: |
   /*.md
   !/index.md
@@ -68,9 +68,10 @@ nav:
       - operate/keys.md
       - operate/kms.md
       - operate/pg_tde.md
+      - operate/pg_tde-tools.md
       - operate/sizing.md
       - operate/switchover.md
-      - Major upgrades: operate/upgrades.md
+      - Upgrades: operate/upgrades.md
   - Recover:
       - recover/on-call.md
       - recover/troubleshooting.md
@@ -78,6 +79,7 @@ nav:
       - Rehearse and extract: recover/rehearse.md
       - recover/undo.md
       - Copies and standbys: recover/copies.md
+      - Restore with pg_tde: recover/pg_tde-restores.md
       - recover/disaster-recovery.md
       - recover/server-configuration.md
       - The old cluster: recover/old-cluster.md
