@@ -156,7 +156,13 @@ public final class Cluster implements AutoCloseable {
         return this;
     }
 
-    /** Lets a restore rename data directories, and keep WAL beside them. */
+    /** Empties the directory in which Tidemark remembers things on this host. */
+public void loseState() {
+ ScratchDirectory.delete(directory.resolve("state"));
+ newDirectory("state");
+}
+
+/** Lets a restore rename data directories, and keep WAL beside them. */
     public void giveDirectory() {
         environment.scratch().account().give(directory);
     }
@@ -731,6 +737,10 @@ if (Files.isDirectory(directory.resolve("log"))) {
  warnings.readLogs(directory.resolve("log"));
 }
 ScratchDirectory.delete(directory);
+String collection = System.getenv("TEST_WARNINGS");
+if (collection != null) {
+ warnings.moveTo(Path.of(collection));
+}
 warnings.requireNone();
     }
 

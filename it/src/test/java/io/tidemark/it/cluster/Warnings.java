@@ -49,20 +49,22 @@ private final List<String> expected;
         }
     }
 
+    /** Appends the unexpected lines to a file, so that they fail nothing. */
+    void moveTo(Path collection) {
+        List<String> lines = unexpected.stream().map(line -> scenario + " " + line).toList();
+        unexpected.clear();
+        try {
+            Files.write(collection, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     void requireNone() {
-        List<String> lines = List.copyOf(unexpected);
-unexpected.clear();
-String collection = System.getenv("TEST_WARNINGS");
-if (lines.isEmpty()) {
- return;
-}
-if (collection == null) {
- throw new AssertionError("warnings that " + scenario + " does not expect (expected-warnings.txt):\n" + String.join("\n", lines));
-}
-try {
- Files.write(Path.of(collection), lines.stream().map(line -> scenario + " " + line).toList(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-} catch (IOException e) {
- throw new UncheckedIOException(e);
-}
+        String lines = String.join("\n", unexpected);
+        unexpected.clear();
+        if (!lines.isEmpty()) {
+            throw new AssertionError("expected-warnings.txt does not list these warnings for " + scenario + ":\n" + lines);
+        }
     }
 }

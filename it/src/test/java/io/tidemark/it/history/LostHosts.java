@@ -60,7 +60,7 @@ final class LostHosts {
         cluster.killDaemons();
         Files.delete(cluster.directory().resolve("box.key"));
         Files.delete(cluster.product().configuration());
-        ScratchDirectory.delete(cluster.directory().resolve("state"));
+        cluster.loseState();
     }
 
     private void takeOver(Target target) throws IOException, SQLException {

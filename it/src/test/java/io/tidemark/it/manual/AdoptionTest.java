@@ -91,7 +91,7 @@ void backupWithoutSavedSettings_restores_andTheAdoptionNamesWhatIsMissing() thro
   cluster.run("backup", "--checkpoint=fast", "--set=cluster.prod.connection=" + cluster.connection(lost));
   cluster.destroy(lost);
   Repositories.removeSavedSettings(cluster, "first");
-  ScratchDirectory.delete(cluster.directory().resolve("state"));
+  cluster.loseState();
 
   restore(0, bySheet("first", "recovery.key", "--same-cluster", "--to", cluster.newDirectory("new").toString()));
   PostgresServer server = cluster.serverOn("new");
@@ -124,8 +124,8 @@ try (Connection session = server.connect()) {
  Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
 }
 Programs.Outcome backup = cluster.product()
-                .with(cluster.programs().with(Map.of("TIDEMARK_CLUSTER__PROD__REHEARSE__SQL__ROLES", QUERY)))
-                .run("backup", "--checkpoint=fast", "--set=cluster.prod.receive.in-daemon=true", "--set=cluster.prod.receive.synchronous=true", "--set=cluster.prod.connection=" + cluster.connection(server));
+                .with(cluster.programs().with(Map.of("TIDEMARK_CLUSTER__PROD__REHEARSE__SQL__ROLES", QUERY, "TIDEMARK_CLUSTER__PROD__RECEIVE__IN_DAEMON", "true", "TIDEMARK_CLUSTER__PROD__RECEIVE__SYNCHRONOUS", "true")))
+                .run("backup", "--checkpoint=fast",  "--set=cluster.prod.connection=" + cluster.connection(server));
         assertThat(backup.exit()).as(backup.said()).isZero();
         try (Connection session = server.connect()) {
             ledger.write(session, 5);
@@ -134,7 +134,7 @@ Programs.Outcome backup = cluster.product()
         cluster.destroy(server);
         Files.delete(cluster.directory().resolve("box.key"));
         ScratchDirectory.delete(cluster.repository("second"));
-        ScratchDirectory.delete(cluster.directory().resolve("state"));
+        cluster.loseState();
     }
 
     private void refuseACopy() throws Exception {

@@ -73,7 +73,8 @@ final class LostDebianHostTest {
                 sh(
                         "pg_ctlcluster %s stop && rm -r lib etc/* host/* && mkdir -p %s lib/%s && ln -s $HOME/server.log %2$s/log"
                                 .formatted(cluster, etc, version));
-                assertThat(host.ended(2, takeOver)).contains("IT MAY STILL BE RUNNING", "asks first");
+passJava(etc);
+assertThat(host.ended(2, takeOver)).contains("IT MAY STILL BE RUNNING", "asks first");
                 assertThat(Path.of(data)).doesNotExist();
                 if (rows == 4) {
                     // This leaves what a kill before the start of the server leaves.
@@ -120,7 +121,8 @@ final class LostDebianHostTest {
                 psql -X -c 'ALTER SYSTEM SET port = 53099'
                 tidemark backup
                 """.formatted(version));
-        Path data = root.resolve("lib/" + version + "/copy");
+        passJava("etc/" + version + "/copy");
+Path data = root.resolve("lib/" + version + "/copy");
         Path etc = root.resolve("etc/" + version + "/copy");
         String restore = "tidemark restore --with-config --start --to " + data;
 
@@ -155,6 +157,7 @@ final class LostDebianHostTest {
                 archive_mode = on
                 END
                 sed -i '1i local all app scram-sha-256' %3$s/pg_hba.conf
+                echo "TIDEMARK_JAVA = '$TIDEMARK_JAVA'" > %3$s/environment
                 pg_ctlcluster %1$s start
                 psql -X -c "CREATE EXTENSION pg_stat_statements; CREATE ROLE app LOGIN PASSWORD 'right'; CREATE TABLE t AS SELECT 1 AS n; GRANT ALL ON t TO app"
                 """.formatted(cluster, data, etc));
@@ -164,7 +167,12 @@ final class LostDebianHostTest {
                         + " --set keys.memory=$HOME/host/state --set daemon.start=never" + host.protection());
     }
 
-    private void archive() {
+    /** The server gets only the variables of this file. Without this one, each call of restore_command would start Java. */
+private void passJava(String etc) {
+ sh("echo \"TIDEMARK_JAVA = '$TIDEMARK_JAVA'\" > " + etc + "/environment");
+}
+
+private void archive() {
         sh("""
                 last=$(psql -XAt -c 'SELECT pg_walfile_name(pg_switch_wal())')
                 until [ "$(psql -XAt -c "SELECT last_archived_wal >= '$last' FROM pg_stat_archiver")" = t ]; do sleep 0.2; done
