@@ -22,9 +22,10 @@ public record GlobalOptions(
 
     /** Returns what the commands in messages about a cluster need, so that they act on that cluster. */
     public ClusterHints hints(Configuration configuration, String about, Path workingDirectory) {
-        // With /dev/null, the settings come from --set, whose values may be secrets and are not shown.
-        Path file = config == null || config.equals("/dev/null") ? null : workingDirectory.resolve(config);
-        return ClusterHints.of(file, about, configuration.clusters().size());
+        int clusters = configuration.clusters().size();
+        // The recovery sheet names /dev/null, and gives all settings as options. The next command has a file of its own.
+        boolean isOfSheet = "/dev/null".equals(config) && clusters <= 1;
+        return ClusterHints.of(config == null || isOfSheet ? null : workingDirectory.resolve(config), about, clusters);
     }
 
     /** How much is printed on standard error besides errors. */
