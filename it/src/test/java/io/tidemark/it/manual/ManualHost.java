@@ -70,8 +70,7 @@ final class ManualHost implements AutoCloseable {
                 "PGHOST", place("/var/run/postgresql"),
                 "PG_CLUSTER_CONF_ROOT", place("/etc/postgresql"),
                 "TIDEMARK_CONFIG", place("/etc/tidemark/tidemark.yaml"));
-        // Most of the time goes into the starts of Java, so only one layout has them all, as a user's host does.
-this.programs = environment.programs().with(variables).with(layout == Layout.PLAIN ? environment.warmJava() : Map.of());
+        this.programs = environment.programs().with(variables).with(environment.warmJava());
         this.asCaller = new Programs(
                 new Account(0, List.of()), root.resolve("outputs"), Map.of("PATH", "/usr/bin:/bin"), Clock.systemUTC());
         this.user = run("id -un").output().strip();
