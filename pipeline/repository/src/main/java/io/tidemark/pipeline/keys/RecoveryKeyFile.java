@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys;
 
+import java.nio.charset.StandardCharsets;
 import io.tidemark.crypto.MalformedKey;
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
@@ -53,7 +54,7 @@ final class RecoveryKeyFile {
     static Mono<RecoveryPrivateKey> privateKey(
             Path file, @Nullable SecretReference passphrase, Map<String, String> environment, Scheduler files) {
         return Mono.fromCallable(() -> {
-                    byte[] content = PrivateFile.read("recovery key", file, MAX_BYTES);
+                    byte[] content = readPrivate(file);
                     try {
                         String pem = tidy(file, content);
                         return passphrase == null || !pem.contains("ENCRYPTED")
@@ -67,7 +68,20 @@ final class RecoveryKeyFile {
                 .doOnDiscard(RecoveryPrivateKey.class, RecoveryPrivateKey::close);
     }
 
-    private static RecoveryPrivateKey opened(
+    /** The public half lies beside the key and is open to others, and closing it would not help. */
+private static byte[] readPrivate(Path file) throws IOException {
+ try {
+  return PrivateFile.read("recovery key", file, MAX_BYTES);
+ } catch (UsageError refused) {
+  if (Files.isRegularFile(file) && Files.isReadable(file) && Files.size(file) <= MAX_BYTES
+     && Files.readString(file, StandardCharsets.ISO_8859_1).contains("BEGIN PUBLIC KEY")) {
+   throw new UsageError(file + " is the public half of a recovery key, which decrypts nothing", "name the private key from the safe, whose file has no .pub", refused);
+  }
+  throw refused;
+ }
+}
+
+private static RecoveryPrivateKey opened(
             Path file, String pem, SecretReference passphrase, Map<String, String> environment) {
         try (PassphraseReadings readings = PassphraseReadings.of(passphrase, environment)) {
             return parsed(file, () -> readings.first(secret -> RecoveryPrivateKey.parsePem(pem, secret)));

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys;
 
+import io.tidemark.pipeline.failure.UsageError;
 import static io.tidemark.pipeline.keys.Await.one;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -93,5 +94,17 @@ final class RecoveryPassphraseTest {
                 .isInstanceOf(KeysFailed.class)
                 .hasMessageContaining("cannot be decrypted with this passphrase")
                 .satisfies(e -> assertThat(e.getMessage()).doesNotContain("pferd"));
+    }
+
+    @Test
+    void publicHalf_inPlaceOfThePrivateKey_isCalledThat() throws Exception {
+        try (RecoveryPrivateKey key = RecoveryPrivateKey.generate(new SecureRandom())) {
+            Path half = Files.writeString(directory.resolve("recovery.key.pub"), key.publicKey().toPem());
+            Files.setPosixFilePermissions(half, PosixFilePermissions.fromString("rw-r--r--"));
+
+            assertThatThrownBy(() -> opens(half, null))
+                    .isInstanceOf(UsageError.class)
+                    .hasMessageContaining("is the public half");
+        }
     }
 }

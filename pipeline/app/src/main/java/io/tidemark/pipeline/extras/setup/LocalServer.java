@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.extras.setup;
 
+import java.nio.file.NoSuchFileException;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -47,8 +48,8 @@ public record LocalServer(Path dataDirectory, String connection) {
             address.put("dbname", "postgres");
             return new LocalServer(data, connection == null ? ConnectionSettings.text(address) : connection);
         } catch (IOException e) {
-            throw new UsageError(
-                    "cannot look at the server's data directory: " + SystemWords.of(e), asPostgres("postgres"), e);
+throw new UsageError("cannot look at the server's data directory: " + SystemWords.of(e),
+ e instanceof NoSuchFileException ? "name the directory of a running server with --data-directory. After the loss of a host, the recovery sheet's restore comes first" : asPostgres("postgres"), e);
         }
     }
 

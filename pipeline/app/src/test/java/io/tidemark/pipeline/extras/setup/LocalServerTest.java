@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.extras.setup;
 
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.tidemark.pipeline.failure.UsageError;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.postgres.ServerUnit;
@@ -38,5 +41,13 @@ final class LocalServerTest {
                 root.resolve("proc"), asked -> Optional.ofNullable(main).map(pid -> "MainPID=" + pid + "\n"));
 
         assertThat(new LocalServer(data, "").restartCommand(unit)).isEqualTo(command.replace("DATA", data.toString()));
+    }
+
+    @Test
+    void directoryThatDoesNotExist_isNotBlamedOnTheUser() {
+        assertThatThrownBy(() -> LocalServer.find(Path.of("/nonexistent/data"), null))
+                .isInstanceOfSatisfying(UsageError.class, error -> assertThat(error.hint().orElseThrow())
+                        .contains("--data-directory", "restore")
+                        .doesNotContain("sudo"));
     }
 }
