@@ -7,6 +7,7 @@ import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.BaseBackupMessage.TablespaceEntry;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.ErrorFields;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,7 @@ final class BaseBackupAnswer {
 
     private Optional<BaseBackupMessage> row(BackendMessage message) {
         if (rows == null) {
-            rows = new QueryAnswer("BASE_BACKUP on " + where);
+            rows = new QueryAnswer("BASE_BACKUP on " + where, ServerEncoding.UTF8);
         }
         QueryResult.Row row = rows.row(message).orElse(null);
         if (row == null) {

@@ -28,8 +28,11 @@ public final class ConnectionSettings {
     private final Duration connectTimeout;
     private final boolean loadBalanced;
     private final @Nullable TlsSettings tls;
+    private final String clientEncoding;
 
-    private ConnectionSettings(Conninfo conninfo, TargetSessionAttributes target, String database) {
+    private ConnectionSettings(
+            Conninfo conninfo, TargetSessionAttributes target, String database, String clientEncoding) {
+        this.clientEncoding = clientEncoding;
         this.conninfo = conninfo;
         this.target = target;
         this.database = database;
@@ -56,7 +59,7 @@ public final class ConnectionSettings {
                 Path.of(home.isEmpty() ? System.getProperty("user.home") : home),
                 System.getProperty("user.name"));
         return new ConnectionSettings(
-                read, TargetSessionAttributes.parse(read.targetSessionAttributes()), read.database());
+                read, TargetSessionAttributes.parse(read.targetSessionAttributes()), read.database(), "UTF8");
     }
 
     /** Does the same as {@link #parse} for keywords and their values, which may contain any character. */
@@ -79,7 +82,16 @@ public final class ConnectionSettings {
     }
 
     public ConnectionSettings withDatabase(String other) {
-        return new ConnectionSettings(conninfo, target, other);
+        return new ConnectionSettings(conninfo, target, other, clientEncoding);
+    }
+
+    /** Returns settings with which the server converts no text. {@link PostgresConnection#encoding} then reads and writes every byte. */
+    public ConnectionSettings withoutConversion() {
+        return new ConnectionSettings(conninfo, target, database, "SQL_ASCII");
+    }
+
+    String clientEncoding() {
+        return clientEncoding;
     }
 
     /**
@@ -92,13 +104,13 @@ public final class ConnectionSettings {
     }
 
     public ConnectionSettings withTargetSessionAttributes(TargetSessionAttributes attributes) {
-        return new ConnectionSettings(conninfo, attributes, database);
+        return new ConnectionSettings(conninfo, attributes, database, clientEncoding);
     }
 
     /** Returns the settings with which a receiver of WAL asks one of the hosts. It finds out by itself whether that one is the primary. */
     public ConnectionSettings forReceiver(HostAddress host, String applicationName) {
         return new ConnectionSettings(
-                conninfo.forReceiver(host, applicationName), TargetSessionAttributes.ANY, database);
+                conninfo.forReceiver(host, applicationName), TargetSessionAttributes.ANY, database, clientEncoding);
     }
 
     /** Returns the hosts in the order in which they are written. */

@@ -184,7 +184,7 @@ public final class PostgresClient {
 
         private Login login(HostAddress host, Map<String, String> first) {
             Map<String, String> parameters = new LinkedHashMap<>(first);
-            parameters.put("client_encoding", "UTF8");
+            parameters.put("client_encoding", settings.clientEncoding());
             parameters.put("application_name", settings.applicationName());
             String database = switch (mode) {
                 case REPLICATION, STREAMING -> {

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;
 import io.tidemark.pipeline.postgres.wire.Security;
 import io.tidemark.pipeline.postgres.wire.Wire;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,6 +39,11 @@ public final class PostgresConnection {
         this.patience = patience;
     }
 
+    /** Returns the encoding of queries and results: UTF8, or the database's own after {@link ConnectionSettings#withoutConversion}. */
+    public ServerEncoding encoding() {
+        return ServerEncoding.ofSession(server.parameters());
+    }
+
     public ServerFacts server() {
         return server;
     }
@@ -62,7 +68,7 @@ public final class PostgresConnection {
     public Flux<QueryResult.Row> rows(String sql) {
         String attempted = "query \"" + shortened(sql) + "\"";
         return Flux.defer(() -> {
-            QueryAnswer answer = new QueryAnswer(attempted + " on " + server.where());
+            QueryAnswer answer = new QueryAnswer(attempted + " on " + server.where(), encoding());
             return exchange(attempted, sql, OF_QUERIES)
                     .handle((message, sink) -> answer.row(message).ifPresent(sink::next));
         });
@@ -176,12 +182,17 @@ public final class PostgresConnection {
 
     private Flux<BackendMessage> exchange(String attempted, String sql, Patience byDefault) {
         Patience given = patience == null ? byDefault : patience;
-        return wire.exchange(attempted, new FrontendMessage.Query(sql), given.first(), given.between());
+        ServerEncoding encoding = encoding();
+        if (!encoding.canEncode(sql)) {
+            return Flux.error(new PostgresFailed(
+                    attempted + " has a character that cannot be written in the encoding " + encoding.name()));
+        }
+        return wire.exchange(attempted, new FrontendMessage.Query(sql, encoding), given.first(), given.between());
     }
 
     private Mono<QueryResult> result(String attempted, String sql) {
         return Mono.defer(() -> {
-            QueryAnswer answer = new QueryAnswer(attempted + " on " + server.where());
+            QueryAnswer answer = new QueryAnswer(attempted + " on " + server.where(), encoding());
             return exchange(attempted, sql, OF_QUERIES)
                     .<BackendMessage>handle((message, sink) -> answer.collect(message))
                     .then(Mono.fromCallable(answer::result));
@@ -213,7 +224,7 @@ public final class PostgresConnection {
     }
 
     private static String shortened(String sql) {
-        String line = sql.replaceAll("\\s+", " ").strip();
+        String line = ServerEncoding.shown(sql).replaceAll("\\s+", " ").strip();
         return line.length() <= 80 ? line : line.substring(0, 80) + "…";
     }
 }

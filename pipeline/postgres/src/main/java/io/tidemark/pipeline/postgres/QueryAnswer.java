@@ -2,6 +2,7 @@ package io.tidemark.pipeline.postgres;
 
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,13 +16,15 @@ final class QueryAnswer {
     static final long MOST_BYTES = 16 << 20;
 
     private final String attempted;
+    private final ServerEncoding encoding;
     private final List<QueryResult.Row> collected = new ArrayList<>();
     private @Nullable List<String> columns;
     private long bytes;
     private String tag = "";
 
     /** @param attempted names the query and the server in messages */
-    QueryAnswer(String attempted) {
+    QueryAnswer(String attempted, ServerEncoding encoding) {
+        this.encoding = encoding;
         this.attempted = attempted;
     }
 
@@ -52,7 +55,7 @@ final class QueryAnswer {
         if (columns == null || columns.size() != row.values().size()) {
             throw outOfOrder(row);
         }
-        return new QueryResult.Row(columns, row.values());
+        return new QueryResult.Row(columns, row.values(), encoding);
     }
 
     private PostgresFailed outOfOrder(BackendMessage message) {

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres;
 
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,8 +36,10 @@ public record QueryResult(List<String> columns, List<Row> rows, String tag) {
     public static final class Row {
         private final List<String> columns;
         private final List<byte @Nullable []> values;
+        private final ServerEncoding encoding;
 
-        Row(List<String> columns, List<byte @Nullable []> values) {
+        Row(List<String> columns, List<byte @Nullable []> values, ServerEncoding encoding) {
+            this.encoding = encoding;
             this.columns = columns;
             this.values = new ArrayList<>(values);
         }
@@ -45,7 +47,7 @@ public record QueryResult(List<String> columns, List<Row> rows, String tag) {
         /** Returns a value as text; null for SQL's NULL. Columns count from 0. */
         public @Nullable String text(int column) {
             byte[] value = values.get(column);
-            return value == null ? null : new String(value, StandardCharsets.UTF_8);
+            return value == null ? null : encoding.decode(value);
         }
 
         /** Returns a value as text; null for SQL's NULL. If several columns have this name, the first one counts. */

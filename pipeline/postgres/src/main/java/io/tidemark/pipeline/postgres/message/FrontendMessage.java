@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
-import java.nio.charset.StandardCharsets;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -86,10 +86,14 @@ public sealed interface FrontendMessage {
     }
 
     /** An SQL query or a replication command. */
-    record Query(String sql) implements FrontendMessage {
+    record Query(String sql, ServerEncoding encoding) implements FrontendMessage {
+        public Query(String sql) {
+            this(sql, ServerEncoding.UTF8);
+        }
+
         @Override
         public ByteBuf encode(ByteBufAllocator allocator) {
-            return withLength(text(allocator.buffer().writeByte('Q').writeInt(0), sql), 1);
+            return withLength(text(allocator.buffer().writeByte('Q').writeInt(0), sql, encoding), 1);
         }
     }
 
@@ -134,13 +138,17 @@ public sealed interface FrontendMessage {
         }
     }
 
+    /** The server compares the names of a startup message byte by byte, and they need not be UTF-8. */
     private static ByteBuf text(ByteBuf out, String text) {
+        return text(out, text, ServerEncoding.SQL_ASCII);
+    }
+
+    private static ByteBuf text(ByteBuf out, String text, ServerEncoding encoding) {
         if (text.indexOf('\0') >= 0) {
             out.release();
             throw new IllegalArgumentException("a text with a NUL is not allowed in the protocol");
         }
-        out.writeCharSequence(text, StandardCharsets.UTF_8);
-        return out.writeByte(0);
+        return out.writeBytes(encoding.encode(text)).writeByte(0);
     }
 
     private static ByteBuf withLength(ByteBuf out, int at) {

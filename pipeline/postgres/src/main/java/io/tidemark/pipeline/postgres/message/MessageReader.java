@@ -2,9 +2,11 @@ package io.tidemark.pipeline.postgres.message;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.pipeline.failure.PostgresFailed;
-import java.nio.charset.StandardCharsets;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,7 @@ public final class MessageReader {
     private static final int MOST_COLUMNS = 1664; // PostgreSQL's own limit of a target list
 
     private final String where;
+    private final Map<String, String> encodings = new HashMap<>();
 
     /** @param where name of the server, for messages */
     public MessageReader(String where) {
@@ -76,13 +79,20 @@ public final class MessageReader {
             case NEGOTIATE_PROTOCOL_VERSION -> negotiation(in);
             case NOTICE_RESPONSE -> new BackendMessage.NoticeResponse(notice(in));
             case NOTIFICATION_RESPONSE -> notification(in);
-            case PARAMETER_STATUS -> new BackendMessage.ParameterStatus(text(in), text(in));
+            case PARAMETER_STATUS -> parameter(text(in), text(in));
             case READY_FOR_QUERY -> ready(in);
             case ROW_DESCRIPTION -> columns(in);
         };
     }
 
-    private static BackendMessage authentication(ByteBuf in) {
+    private BackendMessage parameter(String name, String value) {
+        if (name.equals("client_encoding") || name.equals("server_encoding")) {
+            encodings.put(name, value);
+        }
+        return new BackendMessage.ParameterStatus(name, value);
+    }
+
+    private BackendMessage authentication(ByteBuf in) {
         int code = in.readInt();
         if (code != BackendMessage.Authentication.SASL) {
             return new BackendMessage.Authentication(code, List.of(), rest(in));
@@ -94,7 +104,7 @@ public final class MessageReader {
         return new BackendMessage.Authentication(code, List.copyOf(mechanisms), HiddenBytes.NONE);
     }
 
-    private static BackendMessage negotiation(ByteBuf in) {
+    private BackendMessage negotiation(ByteBuf in) {
         int minor = in.readInt();
         int options = in.readInt();
         for (int i = 0; i < options; i++) {
@@ -103,7 +113,7 @@ public final class MessageReader {
         return new BackendMessage.NegotiateProtocolVersion(minor);
     }
 
-    private static BackendMessage notification(ByteBuf in) {
+    private BackendMessage notification(ByteBuf in) {
         in.readInt();
         text(in);
         text(in);
@@ -154,7 +164,7 @@ public final class MessageReader {
         return count;
     }
 
-    private static ErrorFields notice(ByteBuf in) {
+    private ErrorFields notice(ByteBuf in) {
         ErrorFields.Builder notice = new ErrorFields.Builder();
         for (byte field = in.readByte(); field != 0; field = in.readByte()) {
             notice.set((char) field, text(in));
@@ -172,14 +182,14 @@ public final class MessageReader {
         return array;
     }
 
-    /** Bytes that are not UTF-8 become question marks. Errors before the session has an encoding come in the server's own. */
-    private static String text(ByteBuf in) {
+    /** The text is only shown to people. Errors before the session has an encoding come in the server's own. */
+    private String text(ByteBuf in) {
         int length = in.bytesBefore((byte) 0);
         if (length < 0) {
             throw new IndexOutOfBoundsException("a text without its end");
         }
-        String text = in.toString(in.readerIndex(), length, StandardCharsets.UTF_8);
-        in.skipBytes(length + 1);
+        String text = ServerEncoding.shown(ServerEncoding.ofSession(encodings).decode(array(in, length)));
+        in.skipBytes(1);
         return text;
     }
 

@@ -122,7 +122,10 @@ public final class ScratchServer {
                 first);
     }
 
-    /** Runs steps in a new session of the superuser, whose transactions are read-only. */
+    /**
+     * Runs steps in a new session of the superuser, whose transactions are read-only. The server converts no text in any session, so
+     * write names and rows to a file with {@link PostgresConnection#encoding}, and tell psql the name of that encoding.
+     */
     public <T> T in(String database, Function<PostgresConnection, T> steps) {
         return in(database, SessionMode.SQL, ownOptions(), steps);
     }
@@ -202,7 +205,8 @@ public final class ScratchServer {
                         "options",
                         options),
                 Map.of());
-        PostgresConnection session = await(client.connect(settings.withDatabase(database), mode));
+        PostgresConnection session =
+                await(client.connect(settings.withDatabase(database).withoutConversion(), mode));
         try {
             return steps.apply(session.within(PATIENCE));
         } finally {
