@@ -201,6 +201,7 @@ public final class ExtractCommand implements Verb {
         report.println(Printable.of("extracted   " + done.rows() + (done.rows() == 1 ? " row of " : " rows of ") + table
                 + (done.tables().size() > 1 ? " and " + (done.tables().size() - 1) + " more" : "") + " in database "
                 + done.database() + ", " + Amounts.size(done.bytes()) + " in " + file));
+        done.besides().notes().forEach(note -> report.println(Printable.of("note        " + note)));
         if (done.format() == TableExport.Format.CSV) {
             report.println(
                     "note        a CSV file moves no sequence; if one was reset since the target, use --format sql --data-only");
@@ -213,7 +214,8 @@ public final class ExtractCommand implements Verb {
                     case CSV ->
                         "to add the rows to the table: " + psql + " -c "
                                 + ShellWord.of(TableExport.FOR_LOADING + " COPY " + table
-                                        + " FROM STDIN (FORMAT csv, HEADER, ENCODING utf8)")
+                                        + " FROM STDIN (FORMAT csv, HEADER, ENCODING "
+                                        + done.encoding().toLowerCase(Locale.ROOT) + ")")
                                 + " <" + file;
                 }));
     }

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.scratch.Amcheck;
 import io.tidemark.pipeline.restore.scratch.CheckResult;
 import io.tidemark.pipeline.restore.scratch.SqlCheck;
 import java.io.PrintStream;
@@ -133,7 +134,13 @@ public final class RehearseCommand implements Verb {
             String title =
                     (result.passed() ? "ok          " : "FAILED      ") + result.name() + " in " + result.database();
             if (result.passed()) {
-                lines.add(title + (result.findings().isEmpty() ? "" : ": " + String.join(", ", result.findings())));
+                List<String> found = result.findings().stream()
+                        .filter(finding -> !finding.startsWith(Amcheck.NOT_CHECKED))
+                        .toList();
+                lines.add(title + (found.isEmpty() ? "" : ": " + String.join(", ", found)));
+                result.findings().stream()
+                        .filter(finding -> finding.startsWith(Amcheck.NOT_CHECKED))
+                        .forEach(finding -> lines.add("note        " + finding));
             } else {
                 lines.add(title);
                 result.findings().forEach(finding -> lines.add("            " + finding));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of a database. For all bytes, {@code encode(decode(bytes))} returns the same bytes.
@@ -85,6 +86,16 @@ public final class ServerEncoding {
         return name;
     }
 
+    /** Returns whether PostgreSQL can convert between this encoding and UTF-8. */
+    public boolean isConvertible() {
+        return !name.equals("SQL_ASCII") && !name.equals("MULE_INTERNAL");
+    }
+
+    /** Returns whether Java knows the characters beyond ASCII. */
+    public boolean isKnown() {
+        return !charset.equals(StandardCharsets.US_ASCII);
+    }
+
     public String decode(byte[] bytes) {
         String text = new String(bytes, charset);
         if (Arrays.equals(text.getBytes(charset), bytes)) {
@@ -132,15 +143,19 @@ public final class ServerEncoding {
     }
 
     /** Returns whether {@link #guess} gives the second name for the first one, in any encoding. */
-    public static boolean mayBeGuessedAs(String typed, String guessed) {
+    public static boolean mayBeGuessedAs(@Nullable String typed, @Nullable String guessed) {
+        if (typed == null || guessed == null) {
+            return false;
+        }
         return typed.equals(guessed)
                 || (!StandardCharsets.US_ASCII.newEncoder().canEncode(guessed)
                         && spellings(typed).map(ServerEncoding::guess).anyMatch(guessed::equals));
     }
 
-    /** Returns the bytes of a name in each encoding that has its characters. */
+    /** Returns the bytes of a name in each encoding that has its characters, first in UTF-8 and Latin-1. */
     public static Stream<byte[]> spellings(String typed) {
-        return CHARSETS.keySet().stream()
+        return Stream.concat(
+                        Stream.of("UTF8", "LATIN1"), CHARSETS.keySet().stream().sorted())
                 .map(ServerEncoding::of)
                 .filter(encoding -> encoding.canEncode(typed))
                 .map(encoding -> encoding.encode(typed));

@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.wal.heap;
 
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ public record CatalogRow(long oid, String name, @Nullable Relation relation) {
         return Integer.toUnsignedLong(in.getInt(at));
     }
 
-    /** Decodes the name as UTF-8, which almost all databases use. */
+    /** The WAL does not say which encoding a database has. */
     private static String name(ByteBuffer in, int at) {
         byte[] name = new byte[NAME_BYTES];
         in.get(at, name);
@@ -83,6 +84,6 @@ public record CatalogRow(long oid, String name, @Nullable Relation relation) {
         while (length < NAME_BYTES && name[length] != 0) {
             length++;
         }
-        return new String(name, 0, length, StandardCharsets.UTF_8);
+        return ServerEncoding.guess(Arrays.copyOf(name, length));
     }
 }

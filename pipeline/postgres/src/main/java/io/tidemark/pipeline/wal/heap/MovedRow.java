@@ -2,8 +2,8 @@ package io.tidemark.pipeline.wal.heap;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.BlockReference;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -95,9 +95,9 @@ final class MovedRow {
             end++;
         }
         int behind = (end + 4) / 4 * 4;
-        name = StandardCharsets.UTF_8
-                .decode(entry.slice(ENTRY_HEADER, end - ENTRY_HEADER))
-                .toString();
+        byte[] bytes = new byte[end - ENTRY_HEADER];
+        entry.get(ENTRY_HEADER, bytes);
+        name = ServerEncoding.guess(bytes);
         schema = behind + 4 <= entry.limit() ? CatalogRow.oid(entry, behind) : 0;
     }
 

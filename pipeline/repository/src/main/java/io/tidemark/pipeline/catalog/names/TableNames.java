@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.pipeline.wal.encoding.ServerEncoding.mayBeGuessedAs;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -104,15 +105,15 @@ public final class TableNames {
     /** Returns the relations that have a name at any time in the stretch, so that a rename hides nothing. */
     public Set<Id> named(WantedName wanted) {
         Set<Long> databases = rows(NamingCatalog.DATABASE)
-                .filter(one -> one.row().name().equals(wanted.database()))
+                .filter(one -> mayBeGuessedAs(wanted.database(), one.row().name()))
                 .map(one -> one.row().oid())
                 .collect(Collectors.toSet());
         Set<Id> schemas = rows(NamingCatalog.SCHEMA)
-                .filter(one -> one.row().name().equals(wanted.schema()))
+                .filter(one -> mayBeGuessedAs(wanted.schema(), one.row().name()))
                 .map(TableNames::id)
                 .collect(Collectors.toSet());
         return rows(NamingCatalog.RELATION)
-                .filter(one -> one.row().name().equals(wanted.name())
+                .filter(one -> mayBeGuessedAs(wanted.name(), one.row().name())
                         && (wanted.database() == null || databases.contains(one.database())))
                 .filter(one -> {
                     long schema = requireNonNull(one.row().relation()).schema();

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.pipeline.wal.encoding.ServerEncoding.mayBeGuessedAs;
+
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +84,9 @@ public record WantedName(
     boolean fits(@Nullable String inDatabase, RemovedObject object) {
         boolean isDatabase = object.how() == RemovedObject.How.DATABASE_DROPPED;
         return (what == What.ANYTHING || (what == What.DATABASE) == isDatabase)
-                && (database == null || database.equals(inDatabase))
-                && (schema == null || schema.equals(object.schema()))
-                && (name == null || name.equals(object.name()));
+                && (database == null || mayBeGuessedAs(database, inDatabase))
+                && (schema == null || mayBeGuessedAs(schema, object.schema()))
+                && (name == null || mayBeGuessedAs(name, object.name()));
     }
 
     /**

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
@@ -11,7 +12,7 @@ import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.PostgresConnection;
-import io.tidemark.pipeline.postgres.QueryResult;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
@@ -27,31 +29,30 @@ import reactor.core.publisher.Flux;
  */
 public final class Amcheck {
     private static final int MOST_FINDINGS = 10;
-    /** From this version on, and in the newest releases of older ones, amcheck itself sets a safe search path for the functions of an index. */
-    private static final int WITH_SAFE_PATH = 17;
+    /** A finding that begins like this is no failure. */
+    public static final String NOT_CHECKED = "not checked: ";
 
-    private static final String PATH_OF_THE_DATABASE = """
-  SELECT set_config('search_path', coalesce(
-      (SELECT substr(setting, 13) FROM pg_db_role_setting, unnest(setconfig) AS setting
-       WHERE starts_with(setting, 'search_path=')
-           AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
-           AND setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user))
-       ORDER BY setrole DESC, setdatabase DESC LIMIT 1),
-      (SELECT setting FROM pg_file_settings WHERE lower(name) = 'search_path' ORDER BY seqno DESC LIMIT 1),
-      '"$user", public'), false)""";
+    /** amcheck runs the functions of an index as the owner of the table. */
+    private static final String PATH = SearchPath.ofRole("c.relowner") + " || ', ' || "
+            + SearchPath.ofRole("(SELECT oid FROM pg_roles WHERE rolname = session_user)");
+
+    /** A function, a type or another object, a table or a schema is not found, or a right is missing. */
+    private static final List<String> NOT_FOUND_OR_ALLOWED = List.of("42883", "42704", "42P01", "3F000", "42501");
+
     private static final String INSTALLED =
             "SELECT extnamespace::pg_catalog.regnamespace::text FROM pg_catalog.pg_extension WHERE extname = 'amcheck'";
     private static final String RELATIONS = """
   SELECT c.oid, pg_catalog.format('%I.%I', n.nspname, c.relname), c.relkind, a.amname, pg_catalog.pg_relation_size(c.oid) AS bytes,
       coalesce((SELECT pg_catalog.format('(%I)', attname) FROM pg_catalog.pg_attribute
-          WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attlen < 0, attnum LIMIT 1), '')
+          WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attlen < 0, attnum LIMIT 1), ''),
+      CASE WHEN i.indexprs IS NOT NULL OR i.indpred IS NOT NULL OR 16384 <= ANY (i.indclass) THEN @PATH@ END
   FROM pg_catalog.pg_class c
   JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
   JOIN pg_catalog.pg_am a ON a.oid = c.relam
   LEFT JOIN pg_catalog.pg_index i ON i.indexrelid = c.oid
   WHERE c.relpersistence = 'p' AND (c.relkind IN ('r', 't', 'm') AND c.relispopulated
       OR c.relkind = 'i' AND a.amname = 'btree' AND i.indisvalid AND i.indisready AND i.indislive)
-  ORDER BY bytes DESC""";
+  ORDER BY bytes DESC""".replace("@PATH@", PATH);
 
     private final ScratchServer server;
     private final RehearsalRules.Depth depth;
@@ -68,8 +69,18 @@ public final class Amcheck {
         this.ownSchema = SourceTable.quoted(String.valueOf(server.place().root().getFileName()));
     }
 
-    /** @param column a list for COPY with one column that is cheap to print; empty if there is none */
-    private record Relation(String oid, String name, String kind, String method, long bytes, String column) {}
+    /**
+     * @param column a list for COPY with one column that is cheap to print; empty if there is none
+     * @param path the search path for an index that may call functions of the user; null for other relations
+     */
+    private record Relation(
+            String oid,
+            String name,
+            String kind,
+            String method,
+            long bytes,
+            String column,
+            @Nullable String path) {}
 
     /** Returns one result for each database. */
     public List<CheckResult> run(Progress progress) {
@@ -102,14 +113,15 @@ public final class Amcheck {
                         value(row, 2),
                         value(row, 3),
                         row.text(4) == null ? 0 : Long.parseLong(value(row, 4)),
-                        value(row, 5)))
+                        value(row, 5),
+                        row.text(6)))
                 .toList();
     }
 
     private CheckResult check(String database, List<Relation> relations, Progress progress) {
         String schema = server.in(database, this::install);
         Queue<Relation> left = new ConcurrentLinkedQueue<>(relations);
-        List<String> findings = awaitList(Flux.range(0, sessions)
+        List<String> said = awaitList(Flux.range(0, sessions)
                 .transform(sideBySide(
                         number ->
                                 sequential(() -> server.in(database, session -> work(session, schema, left, progress))),
@@ -122,15 +134,21 @@ public final class Amcheck {
                     session -> await(session.query(
                             "BEGIN READ WRITE; DROP EXTENSION amcheck; DROP SCHEMA " + ownSchema + "; COMMIT")));
         }
-        if (findings.isEmpty()) {
-            return new CheckResult(
-                    "amcheck", database, /* passed= */ true, List.of(relations.size() + " tables and indexes"));
-        }
+        List<String> unchecked = said.stream()
+                .filter(one -> one.startsWith(NOT_CHECKED))
+                .sorted()
+                .toList();
+        List<String> findings =
+                said.stream().filter(one -> !one.startsWith(NOT_CHECKED)).toList();
         List<String> shown = new ArrayList<>(findings.subList(0, Math.min(findings.size(), MOST_FINDINGS)));
         if (findings.size() > MOST_FINDINGS) {
             shown.add("and " + (findings.size() - MOST_FINDINGS) + " more tables and indexes");
         }
-        return new CheckResult("amcheck", database, /* passed= */ false, shown);
+        if (findings.isEmpty()) {
+            shown.add((relations.size() - unchecked.size()) + " tables and indexes");
+        }
+        shown.addAll(unchecked);
+        return new CheckResult("amcheck", database, findings.isEmpty(), shown);
     }
 
     /** Returns the schema of the extension. An old version of it, as after an upgrade, has no check for tables. */
@@ -155,25 +173,15 @@ public final class Amcheck {
     private List<String> work(PostgresConnection session, String schema, Queue<Relation> left, Progress progress) {
         awaitDone(session.query(
                 "SET enable_indexscan = off; SET enable_indexonlyscan = off; SET enable_bitmapscan = off"));
-        if (server.major() < WITH_SAFE_PATH) {
-            // The functions of an index may need this path. amcheck runs them as the owner of the table.
-            awaitDone(session.query(PATH_OF_THE_DATABASE));
-        }
         List<String> findings = new ArrayList<>();
         for (Relation relation = left.poll(); relation != null; relation = left.poll()) {
-            try {
-                for (QueryResult.Row row :
-                        await(session.query(query(relation, schema))).rows()) {
-                    findings.add(relation.name() + ": " + row.text(0));
-                }
-            } catch (PostgresFailed failure) {
-                if (failure.sqlState().isEmpty()) {
-                    throw new PostgresFailed(
-                            "the check of " + relation.name() + " has lost its session: " + failure.getMessage(),
-                            failure);
-                }
-                String message = String.valueOf(failure.getMessage());
-                findings.add(relation.name() + ": " + message.substring(Math.max(0, message.indexOf("ERROR"))));
+            String path = relation.path();
+            if (path != null) {
+                awaitDone(session.query("SELECT set_config('search_path', " + literal(path) + ", false)"));
+            }
+            findings(session, relation, schema, depth).forEach(one -> findings.add(ServerEncoding.shown(one)));
+            if (path != null) {
+                awaitDone(session.query(ScriptText.SAFE_PATH));
             }
             progress.advance(relation.bytes());
         }
@@ -181,10 +189,43 @@ public final class Amcheck {
     }
 
     /**
+     * From PostgreSQL 17 on, and in new releases of older versions, amcheck ignores the search path. A function of an index may then not
+     * find what it calls, which says nothing about the backup. The quick check needs no such function.
+     */
+    private static List<String> findings(
+            PostgresConnection session, Relation relation, String schema, RehearsalRules.Depth depth) {
+        try {
+            return await(session.query(query(relation, schema, depth))).rows().stream()
+                    .map(row -> relation.name() + ": " + row.text(0))
+                    .toList();
+        } catch (PostgresFailed failure) {
+            String state = failure.sqlState()
+                    .orElseThrow(() -> new PostgresFailed(
+                            "the check of " + relation.name() + " has lost its session: " + failure.getMessage(),
+                            failure));
+            String message = String.valueOf(failure.getMessage());
+            String error = message.substring(Math.max(0, message.indexOf("ERROR")));
+            if (relation.path() == null || !NOT_FOUND_OR_ALLOWED.contains(state)) {
+                return List.of(relation.name() + ": " + error);
+            }
+            String why =
+                    ", because its function does not run with the search path and the rights that PostgreSQL gives it here: "
+                            + error;
+            if (depth == RehearsalRules.Depth.QUICK) {
+                return List.of(NOT_CHECKED + "index " + relation.name() + why);
+            }
+            List<String> quick = findings(session, relation, schema, RehearsalRules.Depth.QUICK);
+            return quick.isEmpty()
+                    ? List.of(NOT_CHECKED + "whether index " + relation.name() + " has all rows" + why)
+                    : quick;
+        }
+    }
+
+    /**
      * Returns a query that fails, or has a row, if the relation is damaged. It does not use the search path. It gives every argument
      * with its exact type, because the extension's schema may have other people's functions with the same names.
      */
-    private String query(Relation relation, String schema) {
+    private static String query(Relation relation, String schema, RehearsalRules.Depth depth) {
         boolean full = depth == RehearsalRules.Depth.FULL;
         if (relation.kind().equals("i")) {
             return "WITH done AS MATERIALIZED (SELECT " + schema + ".bt_index_check(" + relation.oid()

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.scratch;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
-import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static java.util.Objects.requireNonNull;
 
@@ -18,16 +17,17 @@ import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.SessionSettings;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.start.ServerProcess;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -55,14 +55,22 @@ public final class ScratchServer {
             "event_triggers=off");
 
     private static final String SUPERUSERS =
-            "SELECT rolname FROM pg_catalog.pg_roles WHERE rolsuper AND rolcanlogin ORDER BY oid LIMIT 1";
+            "SELECT rolname AS name FROM pg_catalog.pg_roles WHERE rolsuper AND rolcanlogin ORDER BY oid LIMIT 1";
 
     private final ScratchPlace place;
     private final RestorePlan plan;
     private final PostgresClient client;
     private final String superuser;
+    /** The bytes of each database's name, which have no known encoding, by the name that people see. */
+    private final Map<String, String> storedNames;
 
-    private ScratchServer(ScratchPlace place, RestorePlan plan, PostgresClient client, String superuser) {
+    private ScratchServer(
+            ScratchPlace place,
+            RestorePlan plan,
+            PostgresClient client,
+            String superuser,
+            Map<String, String> storedNames) {
+        this.storedNames = storedNames;
         this.place = place;
         this.plan = plan;
         this.client = client;
@@ -101,15 +109,15 @@ public final class ScratchServer {
         for (String role : roles) {
             for (String database : List.of("postgres", "template1")) {
                 try {
-                    ScratchServer trial = new ScratchServer(place, plan, client, role);
-                    Optional<String> found = trial.in(
-                            database,
-                            SessionMode.SQL,
-                            "",
-                            session -> await(session.query(SUPERUSERS)).rows().stream()
-                                    .findFirst()
-                                    .map(row -> row.text(0)));
-                    return new ScratchServer(place, plan, client, found.orElse(role));
+                    return new ScratchServer(place, plan, client, role, Map.of())
+                            .in(database, SessionMode.SQL, "", session -> {
+                                List<String> found = sharedNames(session, SUPERUSERS);
+                                Map<String, String> databases = new HashMap<>();
+                                sharedNames(session, "SELECT datname AS name FROM pg_catalog.pg_database")
+                                        .forEach(name -> databases.put(ServerEncoding.shown(name), name));
+                                return new ScratchServer(
+                                        place, plan, client, found.isEmpty() ? role : found.get(0), databases);
+                            });
                 } catch (PostgresFailed refused) {
                     first = first == null ? refused : first;
                 }
@@ -122,6 +130,17 @@ public final class ScratchServer {
                 first);
     }
 
+    /** Reads names of roles or databases. Each has the encoding of the database in which it was created. */
+    private static List<String> sharedNames(PostgresConnection session, String query) {
+        return awaitList(
+                session.rows(query).map(row -> ServerEncoding.SQL_ASCII.decode(requireNonNull(row.bytes("name")))));
+    }
+
+    /** Rolls back the prepared transactions whose locks would make sessions wait for ever, and returns their names. */
+    public List<String> releaseLocks() {
+        return PreparedTransactions.rollBackBlocking(this);
+    }
+
     /**
      * Runs steps in a new session of the superuser, whose transactions are read-only. The server converts no text in any session, so
      * write names and rows to a file with {@link PostgresConnection#encoding}, and tell psql the name of that encoding.
@@ -132,7 +151,12 @@ public final class ScratchServer {
 
     /** Does the same for SQL of the user, with the search path, the role and the other settings of the database. */
     <T> T asSetIn(String database, Function<PostgresConnection, T> steps) {
-        return in(database, SessionMode.USER_SQL, SESSION, steps);
+        ServerEncoding encoding = in(database, PostgresConnection::encoding);
+        ConnectionSettings settings = settings(database, SESSION);
+        return in(
+                encoding.isConvertible() && !encoding.isKnown() ? settings : settings.withoutConversion(),
+                SessionMode.USER_SQL,
+                steps);
     }
 
     /**
@@ -144,18 +168,12 @@ public final class ScratchServer {
     public void asReaderIn(String database, List<String> settings, Consumer<PostgresConnection> steps) {
         String reader = "tidemark_reader_" + Integer.toHexString(place.root().hashCode());
         var unused = in(database, session -> {
-            awaitDone(session.query("SET default_transaction_read_only = off"));
-            // A prepared transaction keeps its locks, and its rows are not visible in any case.
-            for (QueryResult.Row row :
-                    awaitList(session.rows("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()"))) {
-                awaitDone(session.query("ROLLBACK PREPARED " + literal(value(row, 0))));
-            }
+            PreparedTransactions.rollBackAll(session);
             // Only a superuser may choose some of these settings. Those of a role win over those of the database.
             return await(session.query("CREATE ROLE " + reader
-                    + " LOGIN BYPASSRLS IN ROLE pg_read_all_data; GRANT CONNECT ON DATABASE "
-                    + SourceTable.quoted(database) + " TO " + reader + "; ALTER DATABASE "
-                    + SourceTable.quoted(database) + " RESET ALL; ALTER DATABASE "
-                    + SourceTable.quoted(database) + " CONNECTION LIMIT -1"
+                    + " LOGIN BYPASSRLS IN ROLE pg_read_all_data; DO $$BEGIN EXECUTE format('GRANT CONNECT ON DATABASE %I TO "
+                    + reader
+                    + "; ALTER DATABASE %1$I RESET ALL; ALTER DATABASE %1$I CONNECTION LIMIT -1', current_database()); END$$"
                     + Stream.concat(
                                     settings.stream(),
                                     OF_READER.stream()
@@ -164,10 +182,11 @@ public final class ScratchServer {
                                     "; ALTER ROLE " + reader + " SET " + setting.replaceFirst("=(.*)", " = '$1'"))
                             .collect(Collectors.joining())));
         });
-        var unusedToo = new ScratchServer(place, plan, client, reader).in(database, SessionMode.SQL, "", session -> {
-            steps.accept(session);
-            return session;
-        });
+        var unusedToo = new ScratchServer(place, plan, client, reader, storedNames)
+                .in(database, SessionMode.SQL, "", session -> {
+                    steps.accept(session);
+                    return session;
+                });
     }
 
     /** Returns the names of a table and its partitions, as far as they have rows of their own. Fails if there is no such table. */
@@ -187,26 +206,37 @@ public final class ScratchServer {
                 + (major() >= 17 ? " -c event_triggers=off" : "");
     }
 
-    int major() {
+    private int major() {
         return plan.draft().backup().cluster().postgres();
     }
 
     private <T> T in(String database, SessionMode mode, String options, Function<PostgresConnection, T> steps) {
-        ConnectionSettings settings = ConnectionSettings.of(
-                Map.of(
-                        "host",
-                        place.root().toString(),
-                        "port",
-                        Integer.toString(ScratchSettings.PORT),
-                        "user",
-                        superuser,
-                        "dbname",
-                        "postgres",
-                        "options",
-                        options),
-                Map.of());
-        PostgresConnection session =
-                await(client.connect(settings.withDatabase(database).withoutConversion(), mode));
+        return in(settings(database, options).withoutConversion(), mode, steps);
+    }
+
+    private ConnectionSettings settings(String database, String options) {
+        return ConnectionSettings.of(
+                        Map.of(
+                                "host",
+                                place.root().toString(),
+                                "port",
+                                Integer.toString(ScratchSettings.PORT),
+                                "user",
+                                superuser,
+                                "dbname",
+                                "postgres",
+                                "options",
+                                options),
+                        Map.of())
+                .withDatabase(storedName(database));
+    }
+
+    private String storedName(String database) {
+        return storedNames.getOrDefault(database, database);
+    }
+
+    private <T> T in(ConnectionSettings settings, SessionMode mode, Function<PostgresConnection, T> steps) {
+        PostgresConnection session = await(client.connect(settings, mode));
         try {
             return steps.apply(session.within(PATIENCE));
         } finally {
@@ -223,20 +253,22 @@ public final class ScratchServer {
     public Map<Long, String> databasesByOid() {
         String all =
                 "SELECT oid, datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY datname";
-        Function<PostgresConnection, List<QueryResult.Row>> reading = session -> awaitList(session.rows(all));
-        List<QueryResult.Row> rows;
-        try {
-            rows = in("postgres", reading);
-        } catch (PostgresFailed dropped) {
-            rows = in("template1", reading);
-        }
-        return rows.stream()
+        return inAnyDatabase(session -> awaitList(session.rows(all))).stream()
                 .filter(row -> !plan.databases().leftOut().containsKey(Long.valueOf(value(row, 0))))
                 .collect(Collectors.toMap(
                         row -> Long.valueOf(value(row, 0)),
-                        row -> value(row, 1),
+                        row -> ServerEncoding.guess(requireNonNull(row.bytes("datname"))),
                         (one, same) -> one,
                         LinkedHashMap::new));
+    }
+
+    /** Runs steps that read what all databases share. */
+    <T> T inAnyDatabase(Function<PostgresConnection, T> steps) {
+        try {
+            return in("postgres", steps);
+        } catch (PostgresFailed dropped) {
+            return in("template1", steps);
+        }
     }
 
     /** Returns a column that cannot be NULL. */
@@ -249,11 +281,20 @@ public final class ScratchServer {
         return "'" + text.replace("'", "''") + "'";
     }
 
+    /**
+     * Returns the clause with which COPY appends to a file in the scratch directory. The server's programs run in the data directory.
+     * The path is relative, because the whole one may have characters that the database's encoding lacks.
+     */
+    String copyTo(Path file) {
+        return " TO PROGRAM "
+                + literal("command -p cat >>" + ShellWord.of(place.data().relativize(file)));
+    }
+
     ScratchPlace place() {
         return place;
     }
 
-    /** Returns the variables with which PostgreSQL's programs connect to a database of this server. */
+    /** Returns the variables with which PostgreSQL's programs connect to a database of this server, for {@link ServerEncoding#SQL_ASCII}. */
     Map<String, String> variables(String database) {
         return Map.of(
                 "PGHOST",
@@ -263,7 +304,7 @@ public final class ScratchServer {
                 "PGUSER",
                 superuser,
                 "PGDATABASE",
-                database,
+                storedName(database),
                 "PGOPTIONS",
                 ownOptions());
     }

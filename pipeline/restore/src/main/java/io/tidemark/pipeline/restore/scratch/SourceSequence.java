@@ -10,7 +10,6 @@ import io.tidemark.pipeline.postgres.QueryResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * A sequence that numbers the rows of extracted tables, as it was at the target. pg_dump would set it to that state, although
@@ -23,7 +22,7 @@ import java.util.stream.Collectors;
 record SourceSequence(String name, String lookup, long increment, long last, boolean isCalled) {
     /** Finds the sequences that the tables or their partitioned parents own, or call in the default of a column or of its domain. */
     private static final String USED = """
-        WITH asked AS (SELECT unnest(ARRAY[%s]::regclass[])::oid AS oid),
+        WITH asked AS (SELECT unnest(%s)::oid AS oid),
         tables AS (SELECT oid FROM asked UNION SELECT pg_partition_ancestors(oid)::oid FROM asked),
         owned AS (
             SELECT objid, attrelid, attname FROM pg_depend JOIN pg_attribute ON (attrelid, attnum) = (refobjid, refobjsubid)
@@ -64,9 +63,9 @@ record SourceSequence(String name, String lookup, long increment, long last, boo
 
     /** @param tables with their schemas, quoted for SQL */
     static List<SourceSequence> of(PostgresConnection session, List<String> tables) {
-        String names = tables.stream().map(ScratchServer::literal).collect(Collectors.joining(", "));
         List<SourceSequence> found = new ArrayList<>();
-        for (QueryResult.Row row : awaitList(session.rows(String.format(Locale.ROOT, USED, names)))) {
+        for (QueryResult.Row row :
+                awaitList(session.rows(String.format(Locale.ROOT, USED, ScriptText.relations(tables))))) {
             String name = SourceTable.quoted(value(row, 0)) + "." + SourceTable.quoted(value(row, 1));
             String lookup = row.text(3) == null
                     ? literal(name)
@@ -84,14 +83,9 @@ record SourceSequence(String name, String lookup, long increment, long last, boo
         return found;
     }
 
-    /** Returns a statement for the end of pg_dump's script, which has emptied the search path. */
+    /** Returns a statement for the script, which needs its safe search path. */
     String forward() {
-        String body = String.format(Locale.ROOT, FORWARD, lookup, last, isCalled, Long.signum(increment));
-        String quote = "$$";
-        for (int i = 0; body.contains(quote); i++) {
-            quote = "$q" + i + "$";
-        }
-        return "-- Moves a sequence forward if it is behind its value at the target, and never back.\nDO " + quote
-                + "\n" + body + " " + quote + ";\n\n";
+        return "-- Moves a sequence forward if it is behind its value at the target, and never back.\n"
+                + ScriptText.block(String.format(Locale.ROOT, FORWARD, lookup, last, isCalled, Long.signum(increment)));
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.restore.scratch;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
@@ -12,6 +11,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -46,17 +46,9 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
      * @throws UsageError if there is none, or there are several
      */
     static SourceTable find(ScratchServer server, List<String> databases, WantedName wanted) {
-        String oid =
-                "SELECT c.oid FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace WHERE n.nspname = "
-                        + literal(String.valueOf(wanted.schema())) + " AND c.relname = "
-                        + literal(String.valueOf(wanted.name()));
         List<SourceTable> found = new ArrayList<>();
         for (String database : databases) {
-            server.in(
-                            database,
-                            session -> await(session.query(oid)).rows().stream()
-                                    .findFirst()
-                                    .map(row -> read(session, database, value(row, 0))))
+            server.in(database, session -> oid(session, wanted).map(oid -> read(session, database, oid)))
                     .ifPresent(found::add);
         }
         if (found.isEmpty()) {
@@ -73,6 +65,21 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
                     "name one: --database NAME");
         }
         return found.get(0);
+    }
+
+    private static Optional<String> oid(PostgresConnection session, WantedName wanted) {
+        for (String schema : StoredNames.spellings(session, String.valueOf(wanted.schema()))) {
+            for (String name : StoredNames.spellings(session, String.valueOf(wanted.name()))) {
+                String query =
+                        "SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE n.nspname = "
+                                + literal(schema) + " AND c.relname = " + literal(name);
+                List<String> oids = awaitList(session.rows(query).map(row -> value(row, 0)));
+                if (!oids.isEmpty()) {
+                    return Optional.of(oids.get(0));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static SourceTable read(PostgresConnection session, String database, String oid) {

@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.QueryResult;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -75,7 +76,8 @@ public record SqlCheck(String name, String database, String query) {
         return new CheckResult(name, database, passed, findings);
     }
 
-    private static String shown(@Nullable String value) {
+    private static String shown(@Nullable String stored) {
+        String value = stored == null ? null : ServerEncoding.shown(stored);
         return value == null
                 ? "NULL"
                 : value.length() > LONGEST_VALUE ? value.substring(0, LONGEST_VALUE) + "…" : value;

@@ -2,27 +2,27 @@ package io.tidemark.pipeline.restore.scratch;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * Writes tables of a scratch server into one new file with mode 0600. The file gets its name only when it is durable and has as many
@@ -30,26 +30,69 @@ import reactor.core.publisher.Mono;
  *
  * <p>Tables are read with COPY, never with SELECT: the planner runs functions from a table's indexes and constraints, which are the
  * owner's code.
- *
  */
 public record TableExport(List<WantedName> tables, Format format, ExportFile file) {
     /** Without these settings, the database that loads a file could read some values differently. */
     public static final String FOR_LOADING = "SET array_nulls = on; SET xmloption = content;";
 
-    private static final int MOST_ERROR_BYTES = 4096;
+    private static final String ON_INSERT =
+            "SELECT DISTINCT quote_ident(tgname) FROM pg_trigger WHERE tgrelid = ANY (%s) AND NOT tgisinternal AND tgenabled IN ('O', 'A') AND tgtype & 4 <> 0 ORDER BY 1";
 
     /** What the file contains. */
     public enum Format {
-        /** pg_dump's script, which creates the tables and fills them. */
+        /** A script that creates the tables and fills them. */
         SQL,
-        /** pg_dump's script with the rows alone. */
+        /** A script with the rows alone. */
         DATA_ONLY,
         /** The rows of one table, after a line with the names of the columns. */
         CSV
     }
 
-    /** @param tables with their partitions and the tables that inherit from them */
-    public record Exported(Path file, Format format, String database, List<String> tables, long rows, long bytes) {}
+    /**
+     * @param tables with their partitions and the tables that inherit from them
+     * @param encoding of the file, as PostgreSQL calls it
+     * @param storedNames the tables as a session of the scratch server must spell them
+     */
+    public record Exported(
+            Path file,
+            Format format,
+            String database,
+            List<String> tables,
+            long rows,
+            long bytes,
+            String encoding,
+            @Json.Inline Besides besides,
+            @Json.Hidden List<String> storedNames) {}
+
+    /**
+     * What belongs to the tables besides their rows.
+     *
+     * @param largeObjects how many the file has
+     * @param dependents the views, and the foreign keys of other tables, that the file has
+     * @param leftOut what the file does not bring back
+     * @param firingTriggers those that fire when the file is loaded
+     */
+    public record Besides(
+            long largeObjects, List<String> dependents, List<String> leftOut, List<String> firingTriggers) {
+        /** Returns sentences for the report. */
+        public List<String> notes() {
+            List<String> notes = new ArrayList<>();
+            if (largeObjects > 0) {
+                notes.add("the file also has the large objects of the rows: " + largeObjects);
+            }
+            if (!dependents.isEmpty()) {
+                notes.add("the file also brings back, if they are missing: " + String.join(", ", dependents));
+            }
+            if (!leftOut.isEmpty()) {
+                notes.add("the file does not bring back: " + String.join(", ", leftOut));
+            }
+            if (!firingTriggers.isEmpty()) {
+                notes.add("loading a CSV file fires the triggers " + String.join(", ", firingTriggers)
+                        + ", which may change rows; a script of --format sql --data-only fires none");
+            }
+            return notes;
+        }
+    }
 
     public TableExport {
         tables = List.copyOf(tables);
@@ -80,31 +123,80 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
                 .map(SourceTable.Member::name)
                 .distinct()
                 .toList();
-        long rows = server.in(first.database(), session -> count(session, all));
-        try {
-            Path partial = file.begin(server.place());
-            if (pgDump == null) {
-                copy(server, first, partial);
+        return server.in(first.database(), session -> {
+            try {
+                return write(server, session, all, names, pgDump);
+            } catch (IOException e) {
+                throw file.notWritten(e);
+            }
+        });
+    }
+
+    private Exported write(
+            ScratchServer server,
+            PostgresConnection session,
+            List<SourceTable> all,
+            List<String> names,
+            @Nullable Path pgDump)
+            throws IOException {
+        String database = all.get(0).database();
+        long rows = count(session, all);
+        List<String> stored =
+                all.stream().flatMap(table -> table.stored().stream()).toList();
+        LargeObjects objects = LargeObjects.of(session, stored, server);
+        Dependents dependents = format == Format.SQL ? Dependents.of(session, names) : Dependents.NONE;
+        List<String> leftOut = new ArrayList<>(dependents.others());
+        leftOut.addAll(objects.unsearched());
+        Path partial = file.begin(server.place());
+        ServerEncoding encoding = session.encoding();
+        if (pgDump == null) {
+            encoding = copy(server, session, all.get(0), partial);
+            if (!objects.oids().isEmpty()) {
+                leftOut.add(
+                        "the large objects of the rows (" + objects.oids().size() + "), which only a script can have");
+            }
+        } else {
+            TableScript script =
+                    new TableScript(session, new PgDump(pgDump, server, database, encoding), names, partial);
+            if (format == Format.SQL) {
+                script.writeAll(objects, dependents);
             } else {
-                List<SourceSequence> sequences =
-                        server.in(first.database(), session -> SourceSequence.of(session, names));
-                Files.writeString(partial, FOR_LOADING + "\n");
-                dump(server, first.database(), dumpCommand(pgDump, names, sequences), partial);
-                for (SourceSequence sequence : sequences) {
-                    Files.writeString(partial, sequence.forward(), StandardOpenOption.APPEND);
-                }
+                script.writeRows(objects);
             }
-            long written = format == Format.CSV ? WrittenRows.inCsv(partial) : WrittenRows.inScript(partial);
-            if (written != rows) {
-                throw new IntegrityFailed(
-                        "the tables have " + rows + " rows at the target, but " + written
-                                + " were written; no file was made",
-                        "pg_dump leaves out the rows of tables that belong to an extension: use --format csv");
-            }
-            return new Exported(file.path(), format, first.database(), names, rows, file.publish(partial));
-        } catch (IOException e) {
-            throw file.notWritten(e);
         }
+        requireAll(rows, partial);
+        Function<List<String>, List<String>> shown = texts ->
+                texts.stream().map(text -> StoredNames.shown(session, text)).toList();
+        Besides besides = new Besides(
+                pgDump == null ? 0 : objects.oids().size(),
+                shown.apply(dependents.included()),
+                shown.apply(leftOut),
+                pgDump == null ? shown.apply(firingTriggers(session, names)) : List.of());
+        return new Exported(
+                file.path(),
+                format,
+                database,
+                shown.apply(names),
+                rows,
+                file.publish(partial),
+                encoding.name(),
+                besides,
+                names);
+    }
+
+    private void requireAll(long rows, Path partial) throws IOException {
+        long written = format == Format.CSV ? WrittenRows.inCsv(partial) : WrittenRows.inScript(partial);
+        if (written != rows) {
+            throw new IntegrityFailed(
+                    "the tables have " + rows + " rows at the target, but " + written
+                            + " were written; no file was made",
+                    "pg_dump leaves out the rows of tables that belong to an extension: use --format csv");
+        }
+    }
+
+    private static List<String> firingTriggers(PostgresConnection session, List<String> tables) {
+        return awaitList(session.rows(String.format(Locale.ROOT, ON_INSERT, ScriptText.relations(tables)))
+                .map(row -> ScratchServer.value(row, 0)));
     }
 
     private static long count(PostgresConnection session, List<SourceTable> tables) {
@@ -122,60 +214,34 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
         return rows.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /** Writes CSV in UTF-8, or else in the database's encoding if a text has no equivalent. Returns the encoding. */
+    private static ServerEncoding copy(
+            ScratchServer server, PostgresConnection session, SourceTable table, Path partial) throws IOException {
+        Path link = Files.createSymbolicLink(server.place().root().resolve("rows.csv"), partial);
+        if (session.encoding().isConvertible() || session.encoding().isKnown()) {
+            try {
+                awaitDone(session.query(copying(table, server.copyTo(link), ServerEncoding.UTF8)));
+                return ServerEncoding.UTF8;
+            } catch (PostgresFailed failure) {
+                if (!StoredNames.hasNoEquivalent(failure)) {
+                    throw failure;
+                }
+                Files.write(partial, new byte[0]);
+            }
+        }
+        awaitDone(session.query(copying(table, server.copyTo(link), session.encoding())));
+        return session.encoding();
+    }
+
     /** The server writes the file itself: it runs as the same user. */
-    private static void copy(ScratchServer server, SourceTable table, Path partial) {
+    private static String copying(SourceTable table, String destination, ServerEncoding encoding) {
         String header =
                 table.columns().stream().map(column -> "NULL AS " + column).collect(Collectors.joining(", "));
         String columns = table.columns().isEmpty() ? "" : " (" + String.join(", ", table.columns()) + ")";
-        String to = " TO PROGRAM " + ScratchServer.literal("command -p cat >>" + ShellWord.of(partial))
-                + " (FORMAT csv, ENCODING 'UTF8'";
-        String statements = "COPY (SELECT " + header + " WHERE false)" + to + ", HEADER)"
+        String to = destination + " (FORMAT csv, ENCODING '" + encoding.name() + "'";
+        return "COPY (SELECT " + header + " WHERE false)" + to + ", HEADER)"
                 + table.stored().stream()
                         .map(name -> "; COPY " + name + columns + to + ")")
                         .collect(Collectors.joining());
-        server.in(table.database(), session -> await(session.query(statements)));
-    }
-
-    private List<String> dumpCommand(Path pgDump, List<String> names, List<SourceSequence> sequences) {
-        List<String> command =
-                new ArrayList<>(List.of(pgDump.toString(), "--no-password", "--strict-names", "--encoding=UTF8"));
-        if (format == Format.DATA_ONLY) {
-            command.add("--data-only");
-        }
-        names.forEach(name -> command.add("--table=" + name));
-        sequences.forEach(sequence -> command.add("--exclude-table-data=" + sequence.name()));
-        return command;
-    }
-
-    private static void dump(ScratchServer server, String database, List<String> command, Path partial)
-            throws IOException {
-        Path errors = server.place().root().resolve("pg_dump.log");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(server.place().root().toFile())
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(partial.toFile()))
-                .redirectError(errors.toFile());
-        // PGHOSTADDR or PGSERVICE would lead to another server.
-        builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
-        builder.environment().putAll(server.variables(database));
-        builder.environment().put("PGCLIENTENCODING", "UTF8");
-        Process process = builder.start();
-        try {
-            process.getOutputStream().close();
-            awaitDone(Mono.fromFuture(process.onExit()));
-        } finally {
-            process.destroyForcibly();
-        }
-        if (process.exitValue() != 0) {
-            try (InputStream said = Files.newInputStream(errors)) {
-                throw new PostgresFailed(
-                        command.get(0) + " ended with exit code " + process.exitValue() + "; no file was made",
-                        null,
-                        null,
-                        new String(said.readNBytes(MOST_ERROR_BYTES), StandardCharsets.UTF_8)
-                                .lines()
-                                .toList(),
-                        null);
-            }
-        }
     }
 }

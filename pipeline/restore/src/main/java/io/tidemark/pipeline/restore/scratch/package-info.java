@@ -2,6 +2,7 @@
  * A restored copy that lives for one command, and what commands do with it: check it, or take tables out of it.
  * Start with {@link io.tidemark.pipeline.restore.scratch.ScratchServer}; {@code ScratchPlace} removes it, even after kill -9.
  * Flow: ScratchPlace -> a restore -> ScratchServer -> Amcheck and SqlCheck, or TableExport.
+ * TableScript joins what PgDump writes with Definitions, LargeObjects, SourceSequence and Dependents.
  * Never lets the server listen on the network, or use a path of the origin.
  * Source: docs/recover/rehearse.md.
  */

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.scratch.TableExport;
 import io.tidemark.pipeline.restore.undo.LoggedTransaction;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +81,9 @@ public record ExtractOperation(
                 audience.remark(
                         "the transaction may have begun before the backup; the tables that it changed until then are not known");
             }
-            return transaction.tables(server, exported.database(), exported.tables());
+            return transaction.tables(server, exported.database(), exported.storedNames()).stream()
+                    .map(ServerEncoding::shown)
+                    .toList();
         } catch (TidemarkException | StoreException unknown) {
             audience.remark("it is not known which other tables the transaction has changed: " + unknown.getMessage());
             return List.of();

@@ -155,7 +155,11 @@ final class ScratchCopy implements AutoCloseable {
                         .filter(Objects::nonNull)
                         .distinct()
                         .toList();
-        return ScratchServer.open(place, running.plan(), context.postgres(), roles);
+        ScratchServer server = ScratchServer.open(place, running.plan(), context.postgres(), roles);
+        server.releaseLocks()
+                .forEach(name -> audience.remark("prepared transaction " + name
+                        + " was not committed at the target and holds locks; it is rolled back in the scratch copy"));
+        return server;
     }
 
     @Override
