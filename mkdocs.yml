@@ -75,7 +75,8 @@ nav:
       - recover/on-call.md
       - recover/troubleshooting.md
       - Restore: recover/restore.md
-      - Rehearse and extract: recover/rehearse.md
+      - Rehearse: recover/rehearse.md
+      - Extract a table: recover/extract.md
       - recover/undo.md
       - Copies and standbys: recover/copies.md
       - recover/disaster-recovery.md

@@ -4,7 +4,7 @@
  * Flow: ScratchPlace -> a restore -> ScratchServer -> Amcheck and SqlCheck, or TableExport.
  * TableScript joins what PgDump writes with Definitions, LargeObjects, SourceSequence and Dependents.
  * Never lets the server listen on the network, or use a path of the origin.
- * Source: docs/recover/rehearse.md.
+ * Source: docs/recover/rehearse.md, docs/recover/extract.md.
  */
 @NullMarked
 package io.tidemark.pipeline.restore.scratch;

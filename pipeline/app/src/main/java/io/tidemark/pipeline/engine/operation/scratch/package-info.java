@@ -2,7 +2,7 @@
  * The operations that restore into a scratch directory and start a server there: {@code rehearse} and {@code extract}.
  * Start with {@link io.tidemark.pipeline.engine.operation.scratch.RehearseOperation}; {@code ScratchCopy} has the steps that both share.
  * Flow: a plan -> files -> recovery -> checks and a record in the repository, or a file with tables -> nothing is left.
- * Source: docs/recover/rehearse.md.
+ * Source: docs/recover/rehearse.md, docs/recover/extract.md.
  */
 @NullMarked
 package io.tidemark.pipeline.engine.operation.scratch;
