@@ -84,6 +84,9 @@ final class RealSchemaTest {
         String odd =
                 "CREATE TABLE \"größe\" (\"für\" text PRIMARY KEY); INSERT INTO \"größe\" VALUES ('Müller'), ('\u0081');";
         sql("bytes", encryption() + odd + "CREATE TABLE locked AS TABLE \"größe\";");
+        sql("bytes", """
+            CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+            CREATE TRIGGER stamp BEFORE INSERT ON locked FOR EACH ROW EXECUTE FUNCTION stamp();""");
         sql("bytes", "CREATE DATABASE \"büro\" TEMPLATE template0 ENCODING WIN1252 LOCALE 'C';");
         sql("b%FCro", encryption() + odd);
         cluster.backup(server);
@@ -190,7 +193,7 @@ final class RealSchemaTest {
     void tableThatAPreparedTransactionLocks_isExtracted_asCsvInItsOwnEncoding() throws IOException {
         String said = extract("--table", "bytes.public.locked", "--name", "locked", "--out", "locked.csv");
 
-        assertThat(said).contains("prepared transaction", "ENCODING sql_ascii");
+        assertThat(said).contains("prepared transaction", "ENCODING sql_ascii", "fires the triggers stamp");
         assertThat(Files.readString(files.resolve("locked.csv"), StandardCharsets.ISO_8859_1))
                 .isEqualTo("für\nMüller\n\u0081\n");
     }

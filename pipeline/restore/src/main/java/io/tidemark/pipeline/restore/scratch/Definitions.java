@@ -36,8 +36,7 @@ record Definitions(List<String> userCode, List<String> attaching, ServerEncoding
         WHERE inhrelid IN (TABLE own) AND inhparent NOT IN (TABLE own) AND relkind IN ('p', 'I')""";
 
     /** PostgreSQL looks into the functions of these objects when it creates them. */
-    private static final Set<String> WITH_EXPRESSIONS =
-            Set.of("TABLE", "INDEX", "CONSTRAINT", "CHECK CONSTRAINT", "STATISTICS");
+    private static final Set<String> WITH_EXPRESSIONS = Set.of("TABLE", "INDEX", "CONSTRAINT", "CHECK CONSTRAINT");
 
     /** These use the expressions of other objects, and have only names with schemas themselves. */
     private static final Set<String> CHECKING = Set.of("TABLE ATTACH", "INDEX ATTACH", "FK CONSTRAINT");

@@ -85,11 +85,11 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
 
     private static final String REFRESH = """
 
-        \s   BEGIN
-                EXECUTE %s;
-            EXCEPTION WHEN OTHERS THEN
-                RAISE WARNING '%% is back, but has no rows: %%', %s, SQLERRM;
-            END;""";
+        BEGIN
+            EXECUTE %s;
+        EXCEPTION WHEN OTHERS THEN
+            RAISE WARNING '%% is back, but has no rows: %%', %s, SQLERRM;
+        END;""";
 
     private static final String FOREIGN_KEY = """
         DECLARE

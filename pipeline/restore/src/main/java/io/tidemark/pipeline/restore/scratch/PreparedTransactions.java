@@ -16,12 +16,12 @@ import java.util.List;
  */
 final class PreparedTransactions {
     private static final String ALL =
-            "SELECT gid, d.oid FROM pg_prepared_xacts JOIN pg_database d ON datname = database WHERE true";
-    private static final String HERE = " AND database = current_database()";
+            "SELECT gid, d.oid FROM pg_prepared_xacts JOIN pg_database d ON datname = database WHERE true ";
+    private static final String HERE = "AND database = current_database() ";
 
     /** Those that have only read or changed rows hold up no reader, and stay for the user's checks and for a copy that is kept. */
     private static final String BLOCKING = """
-        \sAND transaction IN (
+        AND transaction IN (
             SELECT own.transactionid FROM pg_locks own JOIN pg_locks held USING (virtualtransaction)
             WHERE own.pid IS NULL AND held.pid IS NULL AND held.locktype IN ('relation', 'object')
                 AND held.mode NOT IN ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock', 'SIReadLock'))""";
