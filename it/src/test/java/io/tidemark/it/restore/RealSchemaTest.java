@@ -184,7 +184,12 @@ final class RealSchemaTest {
         assertSucceeds(load("bytes", "-1", "-f", "bytes.sql"));
         assertThat(sql("bytes", rows)).isEqualTo("4dfc6c6c6572\n81");
 
-        extract("--table", "büro.public.größe", "--name", "sound", "--data-only", "--out", "windows.sql");
+        String said = extract(
+                "--table", "büro.public.größe", "--name", "sound", "--data-only", "--json", "--out", "windows.sql");
+        assertThat(said)
+                .containsPattern("\"encoding\": ?\"WIN1252\"")
+                .contains("\"leftOut\"")
+                .doesNotContain("storedNames");
         assertSucceeds(load("b%FCro", "-1", "-f", "windows.sql"));
         assertThat(sql("b%FCro", rows)).isEqualTo("4dfc6c6c6572\n81");
     }
