@@ -76,7 +76,8 @@ nav:
       - recover/on-call.md
       - recover/troubleshooting.md
       - Restore: recover/restore.md
-      - Rehearse and extract: recover/rehearse.md
+      - Rehearse: recover/rehearse.md
+      - Extract a table: recover/extract.md
       - recover/undo.md
       - Copies and standbys: recover/copies.md
       - Restore with pg_tde: recover/pg_tde-restores.md
