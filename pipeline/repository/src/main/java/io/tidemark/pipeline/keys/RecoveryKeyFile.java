@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.keys;
 
-import java.nio.charset.StandardCharsets;
 import io.tidemark.crypto.MalformedKey;
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
@@ -13,6 +12,7 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -69,19 +69,24 @@ final class RecoveryKeyFile {
     }
 
     /** The public half lies beside the key and is open to others, and closing it would not help. */
-private static byte[] readPrivate(Path file) throws IOException {
- try {
-  return PrivateFile.read("recovery key", file, MAX_BYTES);
- } catch (UsageError refused) {
-  if (Files.isRegularFile(file) && Files.isReadable(file) && Files.size(file) <= MAX_BYTES
-     && Files.readString(file, StandardCharsets.ISO_8859_1).contains("BEGIN PUBLIC KEY")) {
-   throw new UsageError(file + " is the public half of a recovery key, which decrypts nothing", "name the private key from the safe, whose file has no .pub", refused);
-  }
-  throw refused;
- }
-}
+    private static byte[] readPrivate(Path file) throws IOException {
+        try {
+            return PrivateFile.read("recovery key", file, MAX_BYTES);
+        } catch (UsageError refused) {
+            if (Files.isRegularFile(file)
+                    && Files.isReadable(file)
+                    && Files.size(file) <= MAX_BYTES
+                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains("BEGIN PUBLIC KEY")) {
+                throw new UsageError(
+                        file + " is the public half of a recovery key, which decrypts nothing",
+                        "name the private key from the safe, whose file has no .pub",
+                        refused);
+            }
+            throw refused;
+        }
+    }
 
-private static RecoveryPrivateKey opened(
+    private static RecoveryPrivateKey opened(
             Path file, String pem, SecretReference passphrase, Map<String, String> environment) {
         try (PassphraseReadings readings = PassphraseReadings.of(passphrase, environment)) {
             return parsed(file, () -> readings.first(secret -> RecoveryPrivateKey.parsePem(pem, secret)));

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.keys;
 
-import io.tidemark.pipeline.failure.UsageError;
 import static io.tidemark.pipeline.keys.Await.one;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.pipeline.config.SecretReference;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +99,8 @@ final class RecoveryPassphraseTest {
     @Test
     void publicHalf_inPlaceOfThePrivateKey_isCalledThat() throws Exception {
         try (RecoveryPrivateKey key = RecoveryPrivateKey.generate(new SecureRandom())) {
-            Path half = Files.writeString(directory.resolve("recovery.key.pub"), key.publicKey().toPem());
+            Path half = Files.writeString(
+                    directory.resolve("recovery.key.pub"), key.publicKey().toPem());
             Files.setPosixFilePermissions(half, PosixFilePermissions.fromString("rw-r--r--"));
 
             assertThatThrownBy(() -> opens(half, null))

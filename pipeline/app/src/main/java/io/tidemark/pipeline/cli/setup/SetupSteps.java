@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli.setup;
 
-import io.tidemark.pipeline.check.replication.SynchronousProbe;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
@@ -12,7 +11,6 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
-import io.tidemark.pipeline.cli.check.ServiceProbe;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -49,7 +47,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -238,15 +235,10 @@ final class SetupSteps {
 
     void printSettings() {
         if (cluster.schedule().isSet()) {
-            ServiceProbe.of(context).otherFile().ifPresent(this::warnOfOtherFile);
+            var unused = ServiceStep.of(context, cluster).warnsOfOtherFile();
         }
         changes.forEach((name, value) -> line(
                 server.isUnderPatroni() ? "for Patroni" : "setting", name + " = '" + value.replace("'", "''") + "'"));
-    }
-
-    private void warnOfOtherFile(Path served) {
-        line("WARNING", "the service reads " + served + ", so it takes NO scheduled backups of this server");
-        line("", ServiceProbe.advice(served));
     }
 
     private String explained(EffectiveConfiguration.Line line) {
@@ -339,14 +331,12 @@ final class SetupSteps {
             ArchiveSettings.wakeArchiver(session);
             return session;
         });
-        ServiceProbe service = ServiceProbe.of(context);
-boolean streamsLater = cluster.receive().runner() == ReceiveRules.Runner.SERVICE && !service.runs();
-// The service is started after setup, and the first backup comes next.
+        ServiceStep service = ServiceStep.of(context, cluster);
+        // The service is started after setup, and the first backup comes next.
         ExitCode checked = new CheckCommand()
                 .runBriefly(
                         context,
-                        finding -> finding.probe().equals("schedule")
-|| streamsLater && (finding.probe().equals(SynchronousProbe.NAME) || finding.concern() == Concern.RECEIVER_STOPPED)
+                        finding -> service.willMend(finding)
                                 || !hasBackup
                                         && (finding.probe().equals("restore")
                                                 || finding.concern() == Concern.WAL_GIVEN_UP));
@@ -363,26 +353,10 @@ boolean streamsLater = cluster.receive().runner() == ReceiveRules.Runner.SERVICE
         if (cluster.root() == null) {
             line("next", "`tidemark init` prints the root: put it into the configuration");
         }
-        if (cluster.schedule().isSet() || streamsLater) {
-            Optional<Path> other = service.otherFile();
-            if (other.isPresent()) {
-                warnOfOtherFile(other.get());
-                return ExitCode.USAGE;
-            }
-            if (service.runs()) {
-                line("schedule", "the running service takes the scheduled backups");
-            } else {
-                line("next", "sudo systemctl enable --now tidemark    # the service " + (cluster.schedule().isSet() ? "takes the scheduled backups" : "streams the WAL"));
-if (streamsLater && cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
- line("WARNING", "all commits wait until the service runs, because its receiver is synchronous. Then run `tidemark check`");
-}
-                if (!service.file().equals(ConfigurationReader.file(null, Map.of(), context.workingDirectory()))) {
-                    line(
-                            "note",
-                            "the service reads only one file, so it needs --config " + ShellWord.of(service.file()));
-                }
-            }
+        if (cluster.schedule().isSet() && service.warnsOfOtherFile()) {
+            return ExitCode.USAGE;
         }
+        service.print();
         line("next", command(ShownCommand.of("rehearse")) + "    # proves that a restore works");
         return ExitCode.DONE;
     }

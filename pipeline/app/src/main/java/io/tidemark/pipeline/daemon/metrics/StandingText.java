@@ -87,7 +87,11 @@ final class StandingText {
             ClusterHints hints =
                     ClusterHints.of(null, cluster.name(), standing.clusters().size());
             facts.subList(first, facts.size())
-                    .replaceAll(fact -> new Fact(fact.of(), fact.what(), reader == Reader.OWNER ? hints.in(fact.text()) : hints.onPage(fact.text()), fact.tone()));
+                    .replaceAll(fact -> new Fact(
+                            fact.of(),
+                            fact.what(),
+                            reader == Reader.OWNER ? hints.in(fact.text()) : hints.onPage(fact.text()),
+                            fact.tone()));
         }
         for (Standing.Expiry expiry : standing.expiries()) {
             facts.add(new Fact(

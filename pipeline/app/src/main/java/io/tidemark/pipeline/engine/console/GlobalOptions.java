@@ -23,7 +23,8 @@ public record GlobalOptions(
     /** Returns what the commands in messages about a cluster need, so that they act on that cluster. */
     public ClusterHints hints(Configuration configuration, String about, Path workingDirectory) {
         int clusters = configuration.clusters().size();
-        // The recovery sheet names /dev/null, and gives all settings as options. The next command has a file of its own.
+        // The recovery sheet names /dev/null, and gives all settings as options. The next command has a file of its
+        // own.
         boolean isOfSheet = "/dev/null".equals(config) && clusters <= 1;
         return ClusterHints.of(config == null || isOfSheet ? null : workingDirectory.resolve(config), about, clusters);
     }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.extras.setup;
 
-import java.nio.file.NoSuchFileException;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -14,6 +13,7 @@ import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -48,8 +48,12 @@ public record LocalServer(Path dataDirectory, String connection) {
             address.put("dbname", "postgres");
             return new LocalServer(data, connection == null ? ConnectionSettings.text(address) : connection);
         } catch (IOException e) {
-throw new UsageError("cannot look at the server's data directory: " + SystemWords.of(e),
- e instanceof NoSuchFileException ? "name the directory of a running server with --data-directory. After the loss of a host, the recovery sheet's restore comes first" : asPostgres("postgres"), e);
+            throw new UsageError(
+                    "cannot look at the server's data directory: " + SystemWords.of(e),
+                    e instanceof NoSuchFileException
+                            ? "name the directory of a running server with --data-directory. After the loss of a host, the recovery sheet's restore comes first"
+                            : asPostgres("postgres"),
+                    e);
         }
     }
 

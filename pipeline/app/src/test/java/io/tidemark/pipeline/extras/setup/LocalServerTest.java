@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.extras.setup;
 
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.tidemark.pipeline.failure.UsageError;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.ServerUnit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,8 +46,10 @@ final class LocalServerTest {
     @Test
     void directoryThatDoesNotExist_isNotBlamedOnTheUser() {
         assertThatThrownBy(() -> LocalServer.find(Path.of("/nonexistent/data"), null))
-                .isInstanceOfSatisfying(UsageError.class, error -> assertThat(error.hint().orElseThrow())
-                        .contains("--data-directory", "restore")
-                        .doesNotContain("sudo"));
+                .isInstanceOfSatisfying(
+                        UsageError.class,
+                        error -> assertThat(error.hint().orElseThrow())
+                                .contains("--data-directory", "restore")
+                                .doesNotContain("sudo"));
     }
 }

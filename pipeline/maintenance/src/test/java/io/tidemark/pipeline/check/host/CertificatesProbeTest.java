@@ -117,7 +117,7 @@ final class CertificatesProbeTest {
             assertThat(finding.verdict()).isEqualTo(Verdict.WARN);
             assertThat(finding.text()).contains("our certificate", "CN=alice", "expires in 3 days");
             assertThat(finding.hint()).contains("no restart is needed");
-assertThat(finding.name()).isEqualTo("certificate-expires");
+            assertThat(finding.name()).isEqualTo("certificate-expires");
         });
     }
 

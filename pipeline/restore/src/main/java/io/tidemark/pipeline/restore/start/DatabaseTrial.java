@@ -104,11 +104,13 @@ final class DatabaseTrial {
 
     /** @param first databases in which the list of all may be read */
     Outcome run(List<String> first) {
-String synchronous = server.setting("synchronous_standby_names");
-if (!synchronous.isBlank() && plan.request().destination().standby() == null) {
- notes.add("all commits wait until a standby or Tidemark's receiver connects, because synchronous_standby_names is '" + synchronous
-  + "'. To go on without them: ALTER SYSTEM SET synchronous_standby_names = ''; SELECT pg_catalog.pg_reload_conf();");
-}
+        String synchronous = server.setting("synchronous_standby_names");
+        if (!synchronous.isBlank() && plan.request().destination().standby() == null) {
+            notes.add(
+                    "all commits wait until a standby or Tidemark's receiver connects, because synchronous_standby_names is '"
+                            + synchronous
+                            + "'. To go on without them: ALTER SYSTEM SET synchronous_standby_names = ''; SELECT pg_catalog.pg_reload_conf();");
+        }
         if (first.stream().noneMatch(database -> succeeds(database, this::readCluster))) {
             notChecked.entrySet().stream()
                     .min((one, other) -> first.indexOf(one.getKey()) - first.indexOf(other.getKey()))

@@ -1,0 +1,68 @@
+package io.tidemark.pipeline.cli.setup;
+
+import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.replication.SynchronousProbe;
+import io.tidemark.pipeline.cli.check.ServiceProbe;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Concern;
+import io.tidemark.pipeline.config.ReceiveRules;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.host.ShellWord;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** The last step of a setup, which only root can take: the service must run, for the schedule and for streamed WAL. */
+record ServiceStep(CommandContext context, ClusterSettings cluster, ServiceProbe service) {
+    static ServiceStep of(CommandContext context, ClusterSettings cluster) {
+        return new ServiceStep(context, cluster, ServiceProbe.of(context));
+    }
+
+    /** Returns whether the finding ends when the service is started, so that it must not hold up the first backup. */
+    boolean willMend(Finding finding) {
+        return finding.probe().equals("schedule")
+                || (finding.probe().equals(SynchronousProbe.NAME) || finding.concern() == Concern.RECEIVER_STOPPED)
+                        && streamsLater();
+    }
+
+    private boolean streamsLater() {
+        return cluster.receive().runner() == ReceiveRules.Runner.SERVICE && !service.runs();
+    }
+
+    /** Warns if the running service reads another file, and returns whether it does. */
+    boolean warnsOfOtherFile() {
+        Optional<Path> other = service.otherFile();
+        other.ifPresent(served -> {
+            line("WARNING", "the service reads " + served + ", so it takes NO scheduled backups of this server");
+            line("", ServiceProbe.advice(served));
+        });
+        return other.isPresent();
+    }
+
+    /** Prints how to start the service, if this cluster needs it. */
+    void print() {
+        if (service.runs()) {
+            if (cluster.schedule().isSet()) {
+                line("schedule", "the running service takes the scheduled backups");
+            }
+        } else if (cluster.schedule().isSet() || streamsLater()) {
+            line(
+                    "next",
+                    "sudo systemctl enable --now tidemark    # the service "
+                            + (cluster.schedule().isSet() ? "takes the scheduled backups" : "streams the WAL"));
+            if (streamsLater() && cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
+                line(
+                        "WARNING",
+                        "all commits wait until the service runs, because its receiver is synchronous. Then run `tidemark check`");
+            }
+            if (!service.file().equals(ConfigurationReader.file(null, Map.of(), context.workingDirectory()))) {
+                line("note", "the service reads only one file, so it needs --config " + ShellWord.of(service.file()));
+            }
+        }
+    }
+
+    private void line(String label, String text) {
+        SetupSteps.line(context, label, text);
+    }
+}
