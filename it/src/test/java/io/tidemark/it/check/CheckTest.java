@@ -291,8 +291,8 @@ final class CheckTest {
         server.stop();
         server.start();
         Programs.Outcome checked = run("check", "--verbose", "--set=cluster.prod.receive.in-daemon=true");
-Programs.Outcome listed = run("info");
-set("RESET archive_mode");
+        Programs.Outcome listed = run("info");
+        set("RESET archive_mode");
         server.stop();
         server.start();
 
@@ -300,10 +300,12 @@ set("RESET archive_mode");
         assertThat(of(checked, "archive_mode"))
                 .startsWith("FAIL")
                 .contains("HINT: ALTER SYSTEM SET archive_mode = on; then restart the server");
-assertThat(of(checked, "round trip")).startsWith("SKIPPED");
-assertThat(checked.said()).containsPattern("FAIL.*\\[archiver-off]").containsPattern("WARN.*\\[receiver-stopped]");
-assertThat(listed.said()).contains("[archiver-off]");
-assertThat(run("check", "--dry-run").said()).doesNotContain("[archiver-off]", "[receiver-stopped]");
+        assertThat(of(checked, "round trip")).startsWith("SKIPPED");
+        assertThat(checked.said())
+                .containsPattern("FAIL.*\\[archiver-off]")
+                .containsPattern("WARN.*\\[receiver-stopped]");
+        assertThat(listed.said()).contains("[archiver-off]");
+        assertThat(run("check", "--dry-run").said()).doesNotContain("[archiver-off]", "[receiver-stopped]");
     }
 
     @Test

@@ -157,12 +157,12 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Empties the directory in which Tidemark remembers things on this host. */
-public void loseState() {
- ScratchDirectory.delete(directory.resolve("state"));
- newDirectory("state");
-}
+    public void loseState() {
+        ScratchDirectory.delete(directory.resolve("state"));
+        newDirectory("state");
+    }
 
-/** Lets a restore rename data directories, and keep WAL beside them. */
+    /** Lets a restore rename data directories, and keep WAL beside them. */
     public void giveDirectory() {
         environment.scratch().account().give(directory);
     }
@@ -733,15 +733,15 @@ public void loseState() {
         killDaemons();
         killProcesses(List.of("receive"));
         // A cluster may be closed twice.
-if (Files.isDirectory(directory.resolve("log"))) {
- warnings.readLogs(directory.resolve("log"));
-}
-ScratchDirectory.delete(directory);
-String collection = System.getenv("TEST_WARNINGS");
-if (collection != null) {
- warnings.moveTo(Path.of(collection));
-}
-warnings.requireNone();
+        if (Files.isDirectory(directory.resolve("log"))) {
+            warnings.readLogs(directory.resolve("log"));
+        }
+        ScratchDirectory.delete(directory);
+        String collection = System.getenv("TEST_WARNINGS");
+        if (collection != null) {
+            warnings.moveTo(Path.of(collection));
+        }
+        warnings.requireNone();
     }
 
     /**

@@ -37,7 +37,9 @@ final class ExpectedWarnings {
         List<String> texts = new ArrayList<>();
         for (String line : file.lines().toList()) {
             String[] parts = line.split(": ", 2);
-            if (!line.startsWith("#") && parts.length == 2 && List.of(scenario, "*").contains(parts[0])) {
+            if (!line.startsWith("#")
+                    && parts.length == 2
+                    && List.of(scenario, "*").contains(parts[0])) {
                 texts.addAll(parts[1].equals("*") ? List.of("") : List.of(parts[1].split(" \\| ", -1)));
             }
         }

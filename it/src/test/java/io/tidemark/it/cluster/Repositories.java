@@ -1,8 +1,8 @@
 package io.tidemark.it.cluster;
 
-import com.google.gson.JsonObject;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
@@ -93,18 +93,24 @@ public final class Repositories {
     }
 
     /** Writes each manifest again as the versions did that saved no settings. */
-public static void removeSavedSettings(Cluster cluster, String repository) throws IOException { opened(cluster, repository, (store, objects) -> {
-  for (ObjectName name : known(objects.names("").filter(one -> one.value().contains("/manifest")).collectList())) {
-   JsonObject facts = known(objects.facts(name)).json().deepCopy();
-   assertThat(facts.remove("settings")).isNotNull();
-   ByteBuffer manifest = known(objects.smallFile(name, 1 << 24, any -> {}));
-   store.delete(name).block();
-   known(objects.put(name, SealedBody.ofBytes(manifest, same -> Facts.parse(name.value(), facts.toString()), objects.compress(3))));
-  }
- });
-}
+    public static void removeSavedSettings(Cluster cluster, String repository) throws IOException {
+        opened(cluster, repository, (store, objects) -> {
+            for (ObjectName name : known(objects.names("")
+                    .filter(one -> one.value().contains("/manifest"))
+                    .collectList())) {
+                JsonObject facts = known(objects.facts(name)).json().deepCopy();
+                assertThat(facts.remove("settings")).isNotNull();
+                ByteBuffer manifest = known(objects.smallFile(name, 1 << 24, any -> {}));
+                store.delete(name).block();
+                known(objects.put(
+                        name,
+                        SealedBody.ofBytes(
+                                manifest, same -> Facts.parse(name.value(), facts.toString()), objects.compress(3))));
+            }
+        });
+    }
 
-/** Opens the cluster's repository {@code local} and does the work. */
+    /** Opens the cluster's repository {@code local} and does the work. */
     public static void opened(Cluster cluster, Work work) throws IOException {
         opened(cluster, "local", work);
     }

@@ -1,11 +1,11 @@
 package io.tidemark.it.cluster;
 
-import java.nio.file.StandardOpenOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -23,7 +23,7 @@ final class Warnings {
     private static final String ESCAPED_HINT = "\\u000aHINT";
 
     private final String scenario = ExpectedWarnings.scenario();
-private final List<String> expected;
+    private final List<String> expected;
     private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
 
     /** @param expected a warning may appear if its line has one of these texts, such as a code */
@@ -33,7 +33,9 @@ private final List<String> expected;
 
     void read(String source, String text) {
         text.lines()
-                .filter(line -> line.contains(ESCAPED_HINT) || line.contains("LEAK: ") || WARNING.matcher(line).find() && expected.stream().noneMatch(line::contains))
+                .filter(line -> line.contains(ESCAPED_HINT)
+                        || line.contains("LEAK: ")
+                        || WARNING.matcher(line).find() && expected.stream().noneMatch(line::contains))
                 .forEach(line -> unexpected.add(source + ": " + line));
     }
 
@@ -51,7 +53,8 @@ private final List<String> expected;
 
     /** Appends the unexpected lines to a file, so that they fail nothing. */
     void moveTo(Path collection) {
-        List<String> lines = unexpected.stream().map(line -> scenario + " " + line).toList();
+        List<String> lines =
+                unexpected.stream().map(line -> scenario + " " + line).toList();
         unexpected.clear();
         try {
             Files.write(collection, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -64,7 +67,8 @@ private final List<String> expected;
         String lines = String.join("\n", unexpected);
         unexpected.clear();
         if (!lines.isEmpty()) {
-            throw new AssertionError("expected-warnings.txt does not list these warnings for " + scenario + ":\n" + lines);
+            throw new AssertionError(
+                    "expected-warnings.txt does not list these warnings for " + scenario + ":\n" + lines);
         }
     }
 }

@@ -77,6 +77,7 @@ final class HistoryTest {
     @MethodSource("seedsOfLostHosts")
     void lostHost_comesBackWithItsRepositories_byTheTwoCommands(long seed) throws Exception {
         Layout drawn = Layout.drawn(Histories.random(seed));
-        brief.run(seed, seed % 2 == 1 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), LostHosts::run);
+        brief.run(
+                seed, seed % 2 == 1 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), LostHosts::run);
     }
 }

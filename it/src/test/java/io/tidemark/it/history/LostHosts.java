@@ -2,10 +2,9 @@ package io.tidemark.it.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.child.ChildServer;
+import io.tidemark.it.cluster.Cluster;
 import io.tidemark.pipeline.extras.scratch.Programs;
-import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,8 @@ final class LostHosts {
     private void addRecoveryKey() throws IOException {
         history.must(List.of("keys", "recovery-key", "--out", recoveryKey.toString()));
         String recipient = "    - { provider: box }\n";
-        cluster.withKeys(cluster.keys().replace(recipient, recipient + "    - { recovery: " + recoveryKey + ".pub }\n"));
+        cluster.withKeys(
+                cluster.keys().replace(recipient, recipient + "    - { recovery: " + recoveryKey + ".pub }\n"));
         history.must(List.of("keys", "recipients", "--apply"));
     }
 

@@ -298,22 +298,22 @@ final class Production implements AutoCloseable {
 
     /** Puts the data directory of a stopped standby in the place of production's, whose disks are lost. */
     void replaceBy(Path standby) throws IOException {
- deleteDisks();
- Files.move(standby, data());
-}
+        deleteDisks();
+        Files.move(standby, data());
+    }
 
-/** Kills the server, and deletes all its files. */
-void loseDisks() throws IOException, SQLException {
- kill();
- deleteDisks();
- Files.deleteIfExists(cluster.directory().resolve("postgresql.conf"));
-}
+    /** Kills the server, and deletes all its files. */
+    void loseDisks() throws IOException, SQLException {
+        kill();
+        deleteDisks();
+        Files.deleteIfExists(cluster.directory().resolve("postgresql.conf"));
+    }
 
-private void deleteDisks() throws IOException {
- List<Path> disks = directories();
- unmount();
- disks.forEach(ScratchDirectory::delete);
-}
+    private void deleteDisks() throws IOException {
+        List<Path> disks = directories();
+        unmount();
+        disks.forEach(ScratchDirectory::delete);
+    }
 
     /** Returns the data directory, and the directories that its {@code pg_wal} and its tablespaces link to. */
     List<Path> directories() throws IOException {

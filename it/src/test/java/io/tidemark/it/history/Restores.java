@@ -198,11 +198,14 @@ final class Restores {
     }
 
     /** Starts the restored production, which must have the rows of the target. */
-void goOnAt(Target target) throws SQLException {
-history.ledger().goOnFrom(verified(production.server(), target, null), production.clock().now());
-}
+    void goOnAt(Target target) throws SQLException {
+        history.ledger()
+                .goOnFrom(
+                        verified(production.server(), target, null),
+                        production.clock().now());
+    }
 
-/** Restores over production, which is stopped. That must succeed. */
+    /** Restores over production, which is stopped. That must succeed. */
     void replace(List<String> words, Target target) throws IOException, SQLException {
         assertThat(replaced(words, target, production.directories()))
                 .as("the restore has succeeded")

@@ -1,11 +1,11 @@
 package io.tidemark.it.manual;
 
-import io.tidemark.it.cluster.Repositories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.child.ChildServer;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.Repositories;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -31,7 +31,8 @@ final class AdoptionTest {
     private final Path etc;
     private final Path safe;
 
-    AdoptionTest(TestEnvironment environment) { cluster = Cluster.withProcessors(environment, List.of("first", "second"), 16);
+    AdoptionTest(TestEnvironment environment) {
+        cluster = Cluster.withProcessors(environment, List.of("first", "second"), 16);
         etc = cluster.newDirectory("etc");
         safe = cluster.directory().resolve("safe");
     }
@@ -52,7 +53,9 @@ final class AdoptionTest {
 
             cluster.newDirectory(
                     cluster.directory().relativize(cluster.repository("second")).toString());
-            assertThat(adopt(0, server, "--yes", "--trust-saved=yes")).contains("repositories  first, second", "systemctl enable --now tidemark", "all commits wait until");
+            assertThat(adopt(0, server, "--yes", "--trust-saved=yes"))
+                    .contains(
+                            "repositories  first, second", "systemctl enable --now tidemark", "all commits wait until");
             String written = Files.readString(etc.resolve("tidemark.yaml"));
             assertThat(adopt(0, server, "--yes", "--set=cluster.prod.retention.keep-last=1"))
                     .doesNotContain("keyset  ");
@@ -60,15 +63,20 @@ final class AdoptionTest {
                     .containsSubsequence(written.lines().toList());
             assertThat(onNewHost(0, "info", "--settings", "--json")).contains("a \\\\ comment\\n\\tFROM pg_roles");
 
-            Programs.Running service = cluster.product().withConfiguration(etc.resolve("tidemark.yaml")).start("daemon", "--set=daemon.metrics=off");
-try (Connection session = server.connect()) {
- Cluster.await(session, "SELECT count(*) = 1 FROM pg_stat_replication WHERE sync_state = 'sync'", "the receiver is back");
- ledger.write(session, 5);
- Cluster.archiveEverything(session);
-} finally {
- service.process().destroy();
-}
-// The other recovery key opens the new repository, which has only what the new host has stored.
+            Programs.Running service = cluster.product()
+                    .withConfiguration(etc.resolve("tidemark.yaml"))
+                    .start("daemon", "--set=daemon.metrics=off");
+            try (Connection session = server.connect()) {
+                Cluster.await(
+                        session,
+                        "SELECT count(*) = 1 FROM pg_stat_replication WHERE sync_state = 'sync'",
+                        "the receiver is back");
+                ledger.write(session, 5);
+                Cluster.archiveEverything(session);
+            } finally {
+                service.process().destroy();
+            }
+            // The other recovery key opens the new repository, which has only what the new host has stored.
             restore(
                     0,
                     bySheet(
@@ -82,32 +90,48 @@ try (Connection session = server.connect()) {
     }
 
     @Test
-void backupWithoutSavedSettings_restores_andTheAdoptionNamesWhatIsMissing() throws Exception {
- try (cluster) {
-  cluster.run("keys", "recovery-key", "--out", safe.resolve("recovery.key").toString());
-  cluster.withKeys(cluster.keys() + "    - { recovery: " + safe + "/recovery.key.pub }\ndaemon: { start: never }\n");
-  cluster.initRepositories();
-  PostgresServer lost = cluster.newServerWith(ledger);
-  cluster.run("backup", "--checkpoint=fast", "--set=cluster.prod.connection=" + cluster.connection(lost));
-  cluster.destroy(lost);
-  Repositories.removeSavedSettings(cluster, "first");
-  cluster.loseState();
+    void backupWithoutSavedSettings_restores_andTheAdoptionNamesWhatIsMissing() throws Exception {
+        try (cluster) {
+            cluster.run(
+                    "keys",
+                    "recovery-key",
+                    "--out",
+                    safe.resolve("recovery.key").toString());
+            cluster.withKeys(
+                    cluster.keys() + "    - { recovery: " + safe + "/recovery.key.pub }\ndaemon: { start: never }\n");
+            cluster.initRepositories();
+            PostgresServer lost = cluster.newServerWith(ledger);
+            cluster.run("backup", "--checkpoint=fast", "--set=cluster.prod.connection=" + cluster.connection(lost));
+            cluster.destroy(lost);
+            Repositories.removeSavedSettings(cluster, "first");
+            cluster.loseState();
 
-  restore(0, bySheet("first", "recovery.key", "--same-cluster", "--to", cluster.newDirectory("new").toString()));
-  PostgresServer server = cluster.serverOn("new");
-  server.start();
-  try (Connection session = server.connect()) {
-   Cluster.awaitPromotion(session);
-   assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
-  }
+            restore(
+                    0,
+                    bySheet(
+                            "first",
+                            "recovery.key",
+                            "--same-cluster",
+                            "--to",
+                            cluster.newDirectory("new").toString()));
+            PostgresServer server = cluster.serverOn("new");
+            server.start();
+            try (Connection session = server.connect()) {
+                Cluster.awaitPromotion(session);
+                assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+            }
 
-  assertThat(adopt(0, server, "--yes", "--leave-out=recipient.box"))
-   .contains("it may have had more repositories", "- retention rules", "- streaming of WAL", "- notifications")
-   .containsPattern("(?m)^backup ");
- }
-}
+            assertThat(adopt(0, server, "--yes", "--leave-out=recipient.box"))
+                    .contains(
+                            "it may have had more repositories",
+                            "- retention rules",
+                            "- streaming of WAL",
+                            "- notifications")
+                    .containsPattern("(?m)^backup ");
+        }
+    }
 
-private void loseTheHost() throws Exception {
+    private void loseTheHost() throws Exception {
         for (String key : List.of("recovery.key", "other.key")) {
             cluster.run("keys", "recovery-key", "--out", safe.resolve(key).toString());
         }
@@ -119,13 +143,20 @@ private void loseTheHost() throws Exception {
                 """.formatted(cluster.directory(), safe));
         cluster.initRepositories();
         PostgresServer server = cluster.newServerWith(ledger);
-try (Connection session = server.connect()) {
- // The server does not reload, so only the restored one waits for the receiver.
- Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
-}
-Programs.Outcome backup = cluster.product()
-                .with(cluster.programs().with(Map.of("TIDEMARK_CLUSTER__PROD__REHEARSE__SQL__ROLES", QUERY, "TIDEMARK_CLUSTER__PROD__RECEIVE__IN_DAEMON", "true", "TIDEMARK_CLUSTER__PROD__RECEIVE__SYNCHRONOUS", "true")))
-                .run("backup", "--checkpoint=fast",  "--set=cluster.prod.connection=" + cluster.connection(server));
+        try (Connection session = server.connect()) {
+            // The server does not reload, so only the restored one waits for the receiver.
+            Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
+        }
+        Programs.Outcome backup = cluster.product()
+                .with(cluster.programs()
+                        .with(Map.of(
+                                "TIDEMARK_CLUSTER__PROD__REHEARSE__SQL__ROLES",
+                                QUERY,
+                                "TIDEMARK_CLUSTER__PROD__RECEIVE__IN_DAEMON",
+                                "true",
+                                "TIDEMARK_CLUSTER__PROD__RECEIVE__SYNCHRONOUS",
+                                "true")))
+                .run("backup", "--checkpoint=fast", "--set=cluster.prod.connection=" + cluster.connection(server));
         assertThat(backup.exit()).as(backup.said()).isZero();
         try (Connection session = server.connect()) {
             ledger.write(session, 5);
@@ -175,7 +206,7 @@ Programs.Outcome backup = cluster.product()
         assertThat(data.resolve("postmaster.pid")).doesNotExist();
         words.remove(words.size() - 1);
         assertThat(restore(0, words.toArray(String[]::new))).contains("all commits wait", "synchronous_standby_names");
-assertThat(restore(8, words.toArray(String[]::new))).contains("go on with `tidemark setup --adopt`");
+        assertThat(restore(8, words.toArray(String[]::new))).contains("go on with `tidemark setup --adopt`");
         // The test's own way to start a server knows its port.
         server.stop();
         server.start();

@@ -73,8 +73,8 @@ final class LostDebianHostTest {
                 sh(
                         "pg_ctlcluster %s stop && rm -r lib etc/* host/* && mkdir -p %s lib/%s && ln -s $HOME/server.log %2$s/log"
                                 .formatted(cluster, etc, version));
-passJava(etc);
-assertThat(host.ended(2, takeOver)).contains("IT MAY STILL BE RUNNING", "asks first");
+                passJava(etc);
+                assertThat(host.ended(2, takeOver)).contains("IT MAY STILL BE RUNNING", "asks first");
                 assertThat(Path.of(data)).doesNotExist();
                 if (rows == 4) {
                     // This leaves what a kill before the start of the server leaves.
@@ -122,7 +122,7 @@ assertThat(host.ended(2, takeOver)).contains("IT MAY STILL BE RUNNING", "asks fi
                 tidemark backup
                 """.formatted(version));
         passJava("etc/" + version + "/copy");
-Path data = root.resolve("lib/" + version + "/copy");
+        Path data = root.resolve("lib/" + version + "/copy");
         Path etc = root.resolve("etc/" + version + "/copy");
         String restore = "tidemark restore --with-config --start --to " + data;
 
@@ -168,11 +168,11 @@ Path data = root.resolve("lib/" + version + "/copy");
     }
 
     /** The server gets only the variables of this file. Without this one, each call of restore_command would start Java. */
-private void passJava(String etc) {
- sh("echo \"TIDEMARK_JAVA = '$TIDEMARK_JAVA'\" > " + etc + "/environment");
-}
+    private void passJava(String etc) {
+        sh("echo \"TIDEMARK_JAVA = '$TIDEMARK_JAVA'\" > " + etc + "/environment");
+    }
 
-private void archive() {
+    private void archive() {
         sh("""
                 last=$(psql -XAt -c 'SELECT pg_walfile_name(pg_switch_wal())')
                 until [ "$(psql -XAt -c "SELECT last_archived_wal >= '$last' FROM pg_stat_archiver")" = t ]; do sleep 0.2; done

@@ -198,10 +198,10 @@ final class ManualTest {
         } else if (command.startsWith("tidemark setup --adopt")
                 && host.ask("shop", "SHOW archive_mode").equals("on")) {
             assertThat(outcome.output()).containsPattern("(?m)^backup ");
- // A switch does nothing in a segment without records.
- host.ask("shop", "CREATE TABLE adopted AS SELECT 1");
- archiveEverything(host);
-} else if (command.startsWith("tidemark setup --adopt")) {
+            // A switch does nothing in a segment without records.
+            host.ask("shop", "CREATE TABLE adopted AS SELECT 1");
+            archiveEverything(host);
+        } else if (command.startsWith("tidemark setup --adopt")) {
             // Debian's configuration has not come back, so archiving needs a restart.
             assertThat(outcome.output()).contains("restart", "tidemark setup --adopt");
         } else if (command.contains("DROP DATABASE archive")) {
