@@ -56,7 +56,9 @@ public final class CandidateQuestion implements Candidates.Choice {
         candidates.doubts().forEach(doubt -> err.println(Printable.of("There may be more: " + doubt + ".")));
         Optional<Integer> number = person == null
                 ? Optional.empty()
-                : awaitOptional(person.choose("Restore to the moment before which one?", listed.size()));
+                : awaitOptional(person.choose(
+                        candidates.isForUndoScript() ? "Undo which one?" : "Restore to the moment before which one?",
+                        listed.size()));
         return listed.get(number.orElseThrow(candidates::undecided) - 1);
     }
 }

@@ -104,6 +104,10 @@ final class ScratchOptions {
 
     /** Reads the target, and searches the WAL for the statement of {@code --before}. */
     Aim aim(CommandContext context, RestoreOperation operation, List<String> databases) {
+        return aim(context, operation, databases, UndoneStatement.Remedy.RESTORE);
+    }
+
+    Aim aim(CommandContext context, RestoreOperation operation, List<String> databases, UndoneStatement.Remedy remedy) {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         RestoreRequest request =
                 target.request(context.workingDirectory(), times).with(databases, keys.choice());
@@ -113,10 +117,14 @@ final class ScratchOptions {
             return new Aim(request, null);
         }
         TurningPoint point = operation.turningPoint(
-                request, statement, yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
+                request,
+                statement.with(remedy),
+                yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
         if (!json) {
-            new TurningPointText(point)
-                    .lines(ZoneId.systemDefault())
+            TurningPointText text = new TurningPointText(point);
+            (remedy == UndoneStatement.Remedy.RESTORE
+                            ? text.lines(ZoneId.systemDefault())
+                            : text.found(ZoneId.systemDefault()))
                     .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
         }
         return new Aim(RestoreOperation.before(point, request), point);

@@ -53,7 +53,7 @@ final class TargetOptions {
             names = "--before",
             paramLabel = "SQL",
             description =
-                    "Recover to the last moment before a DROP, TRUNCATE, DELETE or UPDATE: 'drop table shop.orders', 'delete from shop.orders'.")
+                    "Recover to the last moment before a DROP, TRUNCATE, DELETE or UPDATE: 'drop table shop.orders', 'alter table shop.orders drop column note', 'delete from shop.orders'. A WHERE is ignored.")
     @Nullable
     String before;
 

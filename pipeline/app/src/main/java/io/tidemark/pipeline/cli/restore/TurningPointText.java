@@ -24,12 +24,17 @@ final class TurningPointText {
         this.point = point;
     }
 
+    /** Returns the lines that name the transaction. */
+    List<String> found(ZoneId here) {
+        return List.of(
+                "before      " + words(point.removed(), here),
+                "            LSN " + point.removed().lsn() + ", transaction "
+                        + point.removed().xid());
+    }
+
     /** Returns the lines that are printed before those of the plan. */
     List<String> lines(ZoneId here) {
-        List<String> lines = new ArrayList<>();
-        lines.add("before      " + words(point.removed(), here));
-        lines.add("            LSN " + point.removed().lsn() + ", transaction "
-                + point.removed().xid());
+        List<String> lines = new ArrayList<>(found(here));
         Instant until = point.laterUntil();
         lines.add(
                 until == null
@@ -87,7 +92,8 @@ final class TurningPointText {
             long oid,
             @Nullable String schema,
             @Nullable String name,
-            @Json.IfPresent @Nullable Long rows) {}
+            @Json.IfPresent @Nullable Long rows,
+            @Json.IfPresent @Nullable String column) {}
 
     Report report() {
         List<Removal> earlier = point.others().stream()
@@ -108,7 +114,8 @@ final class TurningPointText {
                         one.oid(),
                         one.schema(),
                         one.name(),
-                        one.how().isOfRows() ? Long.valueOf(one.rows()) : null))
+                        one.how().isOfRows() ? Long.valueOf(one.rows()) : null,
+                        one.column()))
                 .toList();
         return new Removal(removed.lsn(), removed.xid(), removed.time(), removed.databaseName(), objects, position);
     }

@@ -68,6 +68,22 @@ final class CandidateQuestionTest {
                         "[1-2]");
     }
 
+    @Test
+    void forAnUndoScript_listAndHint_nameOptionsThatItAccepts() {
+        Candidates toUndo = new Candidates(
+                candidates.statement().with(UndoneStatement.Remedy.UNDO_SCRIPT),
+                candidates.listed(),
+                2,
+                List.of(),
+                null);
+
+        assertThatThrownBy(() -> new CandidateQuestion(err, null).of(toUndo))
+                .isInstanceOfSatisfying(
+                        RefusedForSafety.class,
+                        refused -> assertThat(refused.hint().orElseThrow()).endsWith("--xid 711 --database crm"));
+        assertThat(said.toString(StandardCharsets.UTF_8)).contains("--xid 712").doesNotContain("--lsn");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "y\n", "0\n", "3\n", "711\n", "99999999999\n"})
     void otherAnswer_choosesNothing(String answer) {

@@ -46,7 +46,9 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
         Optional<TidemarkException> skipped = log.firstUnreadable(
                 segment -> segment.end(path.size()).isAfter(begin),
                 "may hold the " + statement + ", and",
-                "--time or --lsn restores to a point in the WAL before it");
+                statement.remedy() == UndoneStatement.Remedy.UNDO_SCRIPT
+                        ? "--xid names a transaction in the WAL before it"
+                        : "--time or --lsn restores to a point in the WAL before it");
         if (found.count() == 0) {
             throw skipped.orElseGet(() -> notFound(statement, searched));
         }

@@ -4,6 +4,8 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.names.RemovedObject;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.host.ShellWord;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +54,18 @@ public record Candidates(
         return transaction.objects().stream().mapToLong(RemovedObject::rows).sum();
     }
 
-    /** Returns the options that restore to the moment before a transaction. */
+    /** Returns whether the user wants a script that reverses the transaction, and not the moment before it. */
+    public boolean isForUndoScript() {
+        return statement.remedy() == UndoneStatement.Remedy.UNDO_SCRIPT;
+    }
+
+    /** Returns the options that name a transaction instead of {@code --before}. */
     public String options(RemovedObjects transaction) {
-        return "--lsn " + transaction.lsn() + " --exclusive"
+        String database = transaction.databaseName();
+        return (isForUndoScript()
+                        ? "--xid " + transaction.xid()
+                                + (database == null ? "" : " --database " + ShellWord.of(database))
+                        : "--lsn " + transaction.lsn() + " --exclusive")
                 + (timeline == null ? "" : " --timeline " + timeline.number());
     }
 
@@ -69,7 +80,10 @@ public record Candidates(
                         + (doubts.isEmpty()
                                 ? ", and the WAL does not say which one is meant"
                                 : ", and there may be more: " + doubts.get(0)),
-                "run it at a terminal, without --yes, to choose one; or give its position instead of --before. The largest is transaction "
+                "run it at a terminal, without --yes, to choose one; or give its "
+                        + (isForUndoScript() ? "ID" : "position") + " instead of --before"
+                        + (statement.since().equals(Instant.MIN) ? "" : " and --since")
+                        + ". The largest is transaction "
                         + largest.xid() + " with " + rows(largest) + (rows(largest) == 1 ? " row: " : " rows: ")
                         + options(largest));
     }

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.names.DropSearch;
+import io.tidemark.pipeline.catalog.names.NameSources;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
@@ -36,6 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -52,6 +54,7 @@ public final class TurningPointSearch {
     private final ArchivedPath path;
     private final DropSearch removals;
     private final RowSearch rows;
+    private final NameSources sources;
 
     private TurningPointSearch(
             String repository, ArchivedLog log, ArchivedPath path, Inventory inventory, Scheduler cpu) {
@@ -59,6 +62,7 @@ public final class TurningPointSearch {
         this.log = log;
         this.path = path;
         this.removals = new DropSearch(log, inventory, cpu);
+        this.sources = new NameSources(log, inventory, cpu);
         this.rows = new RowSearch(log, inventory, path.spans(), cpu);
     }
 
@@ -155,9 +159,10 @@ public final class TurningPointSearch {
 
     private TurningPoint newestRemoval(UndoneStatement statement) {
         List<LogSpan> way = path.spans();
-        List<TurningPoint.Other> found = removals.newestFirst(way, statement.wanted())
-                .filter(statement::isOf)
-                .limit(1 + MOST_OTHERS)
+        Stream<RemovedObjects> matching = statement.column() == null
+                ? removals.newestFirst(way, statement.wanted()).filter(statement::isOf)
+                : new ColumnSearch(log, path, sources, statement).newest().stream();
+        List<TurningPoint.Other> found = matching.limit(1 + MOST_OTHERS)
                 .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
                 .toList();
         Lsn newest = found.isEmpty() ? Lsn.INVALID : found.get(0).position();
@@ -176,11 +181,13 @@ public final class TurningPointSearch {
                     "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
                             + way.get(0).first() + " to "
                             + way.get(way.size() - 1).last(),
-                    hint(
-                            statement,
-                            removals.newestFirst(way, WantedName.ANY)
-                                    .limit(1000)
-                                    .toList()));
+                    statement.column() != null
+                            ? "check the names of the table and the column. If it has just happened, run SELECT pg_catalog.pg_switch_wal() on the server, so that it is archived"
+                            : hint(
+                                    statement,
+                                    removals.newestFirst(way, WantedName.ANY)
+                                            .limit(1000)
+                                            .toList()));
         }
         return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
     }

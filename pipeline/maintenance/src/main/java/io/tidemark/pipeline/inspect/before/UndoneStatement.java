@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statement that a restore is to undo, as the user typed it or copied it from a log: {@code DROP TABLE IF EXISTS
@@ -21,11 +22,27 @@ import java.util.regex.Pattern;
  * @param wanted the object's name
  * @param children whether a DELETE or an UPDATE reaches partitions
  * @param since a DELETE or an UPDATE is searched for from this time on
+ * @param column the one that an ALTER TABLE drops; null for other statements
+ * @param hasCondition whether the user has written a WHERE, which no search can use
  */
-public record UndoneStatement(How how, WantedName wanted, WantedRows.Children children, Instant since) {
+public record UndoneStatement(
+        How how,
+        WantedName wanted,
+        WantedRows.Children children,
+        Instant since,
+        @Nullable String column,
+        boolean hasCondition,
+        Remedy remedy) {
+
+    /** What the user does about the statement. The options that name a transaction depend on it. */
+    public enum Remedy {
+        RESTORE,
+        UNDO_SCRIPT
+    }
+
     private static final String EXPECTED =
             "write it as in SQL: --before 'drop table shop.orders', 'truncate orders', 'drop database crm', 'drop schema shop',"
-                    + " 'delete from orders' or 'update orders'";
+                    + " 'alter table orders drop column note', 'delete from orders' or 'update orders'";
 
     private static final String IDENTIFIER = "(?:\"(?:[^\"]|\"\")*+\"|[\\p{L}\\p{N}_$]++)";
 
@@ -35,8 +52,18 @@ public record UndoneStatement(How how, WantedName wanted, WantedRows.Children ch
                     + "(?:\\s*\\.\\s*" + IDENTIFIER + ")*+)(?=[\\s;*]|$)",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern WHERE = Pattern.compile("\\bwhere\\b", Pattern.CASE_INSENSITIVE);
+
+    /** An ALTER TABLE up to the first column that it drops. */
+    private static final Pattern OF_COLUMN = Pattern.compile(
+            "\\s*alter\\s+table(?:\\s+if\\s+exists)?+(?:\\s+only(?=[\\s\"]))?+\\s*(?<name>" + IDENTIFIER
+                    + "(?:\\s*\\.\\s*"
+                    + IDENTIFIER + ")*+)[\\s*]*+(?:[^;]*?,\\s*)??drop\\b(?!\\s+constraint\\b)(?:\\s+column\\b)?+"
+                    + "(?:\\s+if\\s+exists\\b)?+\\s*(?<column>" + IDENTIFIER + ")(?=[\\s;,]|$)",
+            Pattern.CASE_INSENSITIVE);
+
     private UndoneStatement(How how, WantedName wanted) {
-        this(how, wanted, WantedRows.Children.INCLUDED, Instant.MIN);
+        this(how, wanted, WantedRows.Children.INCLUDED, Instant.MIN, null, /* hasCondition= */ false, Remedy.RESTORE);
     }
 
     /** The part of the statement before the name. */
@@ -55,6 +82,10 @@ public record UndoneStatement(How how, WantedName wanted, WantedRows.Children ch
         Matcher rows = OF_ROWS.matcher(text);
         if (rows.lookingAt()) {
             return ofRows(text, rows);
+        }
+        Matcher column = OF_COLUMN.matcher(text);
+        if (column.lookingAt()) {
+            return ofColumn(text, column);
         }
         Matcher beginning = BEGINNING.matcher(text);
         if (!beginning.lookingAt()) {
@@ -87,7 +118,25 @@ public record UndoneStatement(How how, WantedName wanted, WantedRows.Children ch
                     found.group("delete") == null ? How.ROWS_UPDATED : How.ROWS_DELETED,
                     WantedName.ofRelation(found.group("name"), null),
                     found.group("only") == null ? WantedRows.Children.INCLUDED : WantedRows.Children.LEFT_OUT,
-                    Instant.MIN);
+                    Instant.MIN,
+                    null,
+                    WHERE.matcher(text).find(found.end()),
+                    Remedy.RESTORE);
+        } catch (IllegalArgumentException refused) {
+            throw new UsageError("--before '" + text + "': " + refused.getMessage(), EXPECTED, refused);
+        }
+    }
+
+    private static UndoneStatement ofColumn(String text, Matcher found) {
+        try {
+            return new UndoneStatement(
+                    How.COLUMN_DROPPED,
+                    WantedName.ofRelation(found.group("name"), null),
+                    WantedRows.Children.INCLUDED,
+                    Instant.MIN,
+                    WantedName.ofRelation(found.group("column"), null).name(),
+                    /* hasCondition= */ false,
+                    Remedy.RESTORE);
         } catch (IllegalArgumentException refused) {
             throw new UsageError("--before '" + text + "': " + refused.getMessage(), EXPECTED, refused);
         }
@@ -100,7 +149,11 @@ public record UndoneStatement(How how, WantedName wanted, WantedRows.Children ch
                     "--since can be used only with --before 'delete from ...' or 'update ...'",
                     "leave it out: the newest drop or truncation is taken");
         }
-        return new UndoneStatement(how, wanted, children, time);
+        return new UndoneStatement(how, wanted, children, time, column, hasCondition, remedy);
+    }
+
+    public UndoneStatement with(Remedy other) {
+        return new UndoneStatement(how, wanted, children, since, column, hasCondition, other);
     }
 
     /** Returns what the statement does to single rows; empty for a DROP or a TRUNCATE. */
@@ -120,6 +173,7 @@ public record UndoneStatement(How how, WantedName wanted, WantedRows.Children ch
         return switch (how) {
                     case TRUNCATED -> "truncate ";
                     case DROPPED, DATABASE_DROPPED -> "drop of ";
+                    case COLUMN_DROPPED -> "drop of column " + column + " of ";
                     case ROWS_DELETED -> "delete from ";
                     case ROWS_UPDATED -> "update of ";
                 }

@@ -1,5 +1,5 @@
 /**
- * Finds the last position before something was dropped or truncated, for {@code restore --before}.
+ * Finds the last position before something was dropped or truncated, or lost rows or a column, for {@code restore --before}.
  * Start with {@link io.tidemark.pipeline.inspect.before.TurningPointSearch}. {@link io.tidemark.pipeline.inspect.before.UndoneStatement} is
  * what the user types.
  * Flow: statement -> transactions that removed an object of that name -> the newest one, what was committed after it, and the other

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.wal.rmgr;
 
 import io.tidemark.pipeline.wal.WalRecord;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Tells from a commit which rows of system catalogs its transaction has changed. A commit has a message to the caches for each
@@ -16,26 +18,35 @@ final class ChangedRows {
 
     /** Whether the transaction has inserted, updated or deleted the row of the object with this OID. */
     static boolean include(WalRecord record, long database, long oid) {
+        return of(record, database).stream().anyMatch(message -> message.hash() == hash((int) oid));
+    }
+
+    /** Tells one cache that the row with this hash of its key has changed. */
+    record Message(int cache, int hash) {}
+
+    /** Returns the messages about rows of one database, in their order; none if the record is no commit. */
+    static List<Message> of(WalRecord record, long database) {
         if (!(MainData.of(record) instanceof XactData.Commit)) {
-            return false;
+            return List.of();
         }
+        List<Message> found = new ArrayList<>();
         Fields in = new Fields(record.mainData());
         int messages = XactReader.untilInvalidations(record, in);
         for (int i = 0; i < messages; i++) {
             // Messages of other kinds have a negative number in their first byte.
-            boolean isOfRow = (byte) in.number("cache") >= 0;
+            int cache = (byte) in.number("cache");
             long ofDatabase = in.unsigned("database");
             int hash = in.number("hash");
             in.skip("padding", MESSAGE_BYTES - 12);
-            if (isOfRow && ofDatabase == database && hash == hash((int) oid)) {
-                return true;
+            if (cache >= 0 && ofDatabase == database) {
+                found.add(new Message(cache, hash));
             }
         }
-        return false;
+        return found;
     }
 
     /** The last step of MurmurHash3. */
-    private static int hash(int oid) {
+    static int hash(int oid) {
         int mixed = (oid ^ oid >>> 16) * 0x85ebca6b;
         mixed = (mixed ^ mixed >>> 13) * 0xc2b2ae35;
         return mixed ^ mixed >>> 16;

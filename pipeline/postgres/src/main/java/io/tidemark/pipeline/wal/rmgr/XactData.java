@@ -19,6 +19,15 @@ public sealed interface XactData extends MainData {
         return ChangedRows.include(record, database, oid);
     }
 
+    /**
+     * Whether the record commits a transaction that has dropped a column.
+     *
+     * @param column its name, in the encoding of the database
+     */
+    static boolean dropsColumn(WalRecord record, long database, long table, byte[] column) {
+        return DroppedColumns.include(record, database, table, column);
+    }
+
     /** The end of a transaction, or of a prepared one: then {@link Completion#prepared} says which. */
     record Commit(Completion completion) implements XactData {}
 

@@ -4,13 +4,14 @@ import io.tidemark.pipeline.wal.heap.RelationKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A relation or a database that lost its content, or some of its rows.
+ * A relation or a database that lost its content, some of its rows, or a column.
  *
  * @param oid unsigned
  * @param schema null for a database, or if it is not known
  * @param name null if it is not known
  * @param schemaOid tells schemas apart that had the same name at different times; 0 if it is not known
  * @param rows how many rows were deleted or updated; 0 if the object was dropped or truncated
+ * @param column null unless a column was dropped
  */
 public record RemovedObject(
         How how,
@@ -19,7 +20,20 @@ public record RemovedObject(
         @Nullable String schema,
         @Nullable String name,
         long schemaOid,
-        long rows) {
+        long rows,
+        @Nullable String column) {
+
+    /** For an object that keeps its columns. */
+    public RemovedObject(
+            How how,
+            long oid,
+            RelationKind kind,
+            @Nullable String schema,
+            @Nullable String name,
+            long schemaOid,
+            long rows) {
+        this(how, oid, kind, schema, name, schemaOid, rows, null);
+    }
 
     /** For an object that lost all its content. */
     public RemovedObject(
@@ -38,7 +52,8 @@ public record RemovedObject(
         TRUNCATED("truncated"),
         DATABASE_DROPPED("dropped"),
         ROWS_DELETED("deleted"),
-        ROWS_UPDATED("updated");
+        ROWS_UPDATED("updated"),
+        COLUMN_DROPPED("dropped");
 
         private final String word;
 
@@ -64,6 +79,8 @@ public record RemovedObject(
                     ? "a database with OID " + oid + " whose name is not known"
                     : "a relation with OID " + oid + " whose name is not known";
         }
-        return (schema == null ? "" : SqlIdentifiers.quote(schema) + ".") + SqlIdentifiers.quote(name);
+        return (column == null ? "" : "column " + SqlIdentifiers.quote(column) + " of ")
+                + (schema == null ? "" : SqlIdentifiers.quote(schema) + ".")
+                + SqlIdentifiers.quote(name);
     }
 }

@@ -73,9 +73,7 @@ public final class TableNames {
      * @param at where the record begins; not before that of the last call
      */
     public @Nullable Table of(RelFileLocator file, Lsn at) {
-        while (next < logged.size() && logged.get(next).lsn().isBefore(at)) {
-            names.add(logged.get(next++));
-        }
+        advanceTo(at);
         long database = file.database();
         if (database == 0 || file.relation() < BackupNames.FIRST_OF_USERS) {
             return null;
@@ -99,6 +97,18 @@ public final class TableNames {
                 names.database(database),
                 names.schema(database, table.relation().schema()),
                 table.row().name());
+    }
+
+    /** Returns the name of a database; null if it is not known. The position must not be before that of the last call. */
+    public @Nullable String database(long oid, Lsn at) {
+        advanceTo(at);
+        return names.database(oid);
+    }
+
+    private void advanceTo(Lsn at) {
+        while (next < logged.size() && logged.get(next).lsn().isBefore(at)) {
+            names.add(logged.get(next++));
+        }
     }
 
     /** Returns the relations that have a name at any time in the stretch, so that a rename hides nothing. */
