@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +55,36 @@ final class LargeUndoTest {
                     rows / 10, rows, Duration.between(begun, extracted), Duration.between(extracted, clock.instant()));
             assertThat(Cluster.text(session, "SELECT count(*) FROM t WHERE content = 'row ' || id"))
                     .isEqualTo(Integer.toString(rows));
+        }
+    }
+
+    @Test
+    void updatedRows_arePairedAndMerged_inTheSameSmallHeap(TestEnvironment environment) throws SQLException {
+        assumeTrue(Effort.atLeast(2), "runs with -Dtidemark.effort=2 and above");
+        try (UndoBench bench = new UndoBench(environment, Cluster.of(environment), 16);
+                Connection session = bench.server.connect()) {
+            Cluster.execute(session, """
+                    CREATE TABLE item AS SELECT i AS id, i AS price, 5 AS stock FROM generate_series(1, 500000) i;
+                    CREATE TABLE sale AS SELECT id, id AS item FROM item WHERE id % 5 = 0;
+                    ALTER TABLE item ADD PRIMARY KEY (id);
+                    ALTER TABLE sale ADD PRIMARY KEY (id), ADD FOREIGN KEY (item) REFERENCES item""");
+            String xid = UndoBench.commit(session, "UPDATE item SET price = 0");
+            Cluster.execute(session, "UPDATE item SET stock = 4 WHERE id % 50 = 0");
+
+            Programs.Outcome extracted = bench.extract(
+                    bench.cluster.product().with(environment.programs().with(Map.of("TIDEMARK_JAVA_OPTS", "-Xmx96m"))),
+                    0,
+                    "--undo",
+                    "--xid",
+                    xid,
+                    "--out",
+                    "undo.sql");
+            Programs.Outcome loaded = bench.undo("undo.sql", "-v", "merge_columns=on");
+
+            System.out.printf("500000 updated rows: extract %s, script %s%n", extracted.took(), loaded.took());
+            assertThat(loaded.output()).contains("Merged rows: 10000");
+            assertThat(Cluster.text(session, "SELECT sum(stock) FROM item WHERE price = id"))
+                    .isEqualTo("2490000");
         }
     }
 }

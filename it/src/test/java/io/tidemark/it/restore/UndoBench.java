@@ -68,9 +68,35 @@ final class UndoBench implements AutoCloseable {
         return outcome;
     }
 
+    /** Creates a database, and returns a session in it. */
+    Connection newDatabase(String name, String encoding) throws SQLException {
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "CREATE DATABASE " + name + " TEMPLATE template0 ENCODING '" + encoding + "'");
+        }
+        Connection session = server.connect(name);
+        if (cluster.isEncrypted()) {
+            Cluster.execute(session, "CREATE EXTENSION pg_tde");
+        }
+        return session;
+    }
+
+    /** Runs a command that the product has printed. */
+    Programs.Outcome shell(String command) {
+        return environment
+                .programs()
+                .run(
+                        List.of("/bin/sh", "-c", "PATH=" + psql.getParent() + ":$PATH; " + command),
+                        files,
+                        Duration.ofMinutes(10));
+    }
+
     Programs.Outcome psql(String file, String... options) {
+        return psqlIn("postgres", file, options);
+    }
+
+    Programs.Outcome psqlIn(String database, String file, String... options) {
         List<String> words = new ArrayList<>(
-                List.of(psql.toString(), "-X", "-d", cluster.connection(server) + " dbname=postgres", "-f", file));
+                List.of(psql.toString(), "-X", "-d", cluster.connection(server) + " dbname=" + database, "-f", file));
         words.addAll(List.of(options));
         return environment.programs().run(words, files, Duration.ofMinutes(10));
     }

@@ -100,9 +100,9 @@ final class UndoTest {
         assertThat(bench.files).isDirectoryNotContaining("glob:**{none.sql,.partial}");
 
         bench.extract(0, "--undo", "--xid", xid, "--table", "keyed", "--out", "keyed.sql");
-        Cluster.execute(session, "ALTER TABLE keyed ADD later text");
+        Cluster.execute(session, "ALTER TABLE keyed ALTER id TYPE bigint");
         assertThat(bench.psql("keyed.sql").errors()).contains("the columns of public.keyed have changed");
-        Cluster.execute(session, "ALTER TABLE keyed DROP later");
+        Cluster.execute(session, "ALTER TABLE keyed ALTER id TYPE integer, ADD later text");
         bench.undo("keyed.sql");
         assertThat(UndoBench.rows(session, "keyed")).isEmpty();
     }

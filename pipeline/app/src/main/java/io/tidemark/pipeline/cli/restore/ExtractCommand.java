@@ -5,6 +5,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console;
@@ -149,7 +150,7 @@ public final class ExtractCommand implements Verb {
                         .println(Json.of(new Result(
                                 done, aim.point() == null ? null : new TurningPointText(aim.point()).report())));
             } else {
-                print(done.exported(), context.console().report(Weight.GOOD));
+                print(done.exported(), context.cluster(), context.console().report(Weight.GOOD));
                 if (!done.otherTables().isEmpty()) {
                     context.console()
                             .report(Weight.NEEDS_A_PERSON)
@@ -195,7 +196,7 @@ public final class ExtractCommand implements Verb {
         return request;
     }
 
-    private static void print(TableExport.Exported done, PrintStream report) {
+    private static void print(TableExport.Exported done, ClusterSettings cluster, PrintStream report) {
         String file = ShellWord.of(done.file());
         String table = done.tables().get(0);
         report.println(Printable.of("extracted   " + done.rows() + (done.rows() == 1 ? " row of " : " rows of ") + table
@@ -205,7 +206,7 @@ public final class ExtractCommand implements Verb {
             report.println(
                     "note        a CSV file moves no sequence; if one was reset since the target, use --format sql --data-only");
         }
-        String psql = "psql -d " + ShellWord.of(done.database());
+        String psql = "psql " + PsqlCommand.connection(cluster, done.database());
         report.println(Printable.of("next        "
                 + switch (done.format()) {
                     case SQL -> "where the table does not exist: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;

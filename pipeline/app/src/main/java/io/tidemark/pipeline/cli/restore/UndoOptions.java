@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
@@ -23,6 +24,7 @@ import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.undo.Undo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -62,7 +64,7 @@ final class UndoOptions {
         file.requireWritable();
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreOperation operation = asked.operation(context)) {
-            ScratchOptions.Aim aim = asked.aim(context, operation, databases);
+            ScratchOptions.Aim aim = asked.aim(context, operation, databases, UndoneStatement.Remedy.UNDO_SCRIPT);
             RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
             TurningPoint point = aim.point();
             UndoOperation.Undone done = new UndoOperation(context, operation, rules, asked.audience(context))
@@ -79,7 +81,7 @@ final class UndoOptions {
                         .println(
                                 Json.of(new Result(done, point == null ? null : new TurningPointText(point).report())));
             } else {
-                lines(done.written())
+                lines(done.written(), context.cluster())
                         .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
             }
         }
@@ -98,15 +100,21 @@ final class UndoOptions {
         }
     }
 
-    private List<String> lines(Undo.Written done) {
+    private List<String> lines(Undo.Written done, ClusterSettings cluster) {
         String file = ShellWord.of(done.file());
         List<String> lines = new ArrayList<>();
         lines.add("undo        transaction " + done.xid() + " in database " + done.database() + ", "
                 + Amounts.size(done.bytes()) + " in " + file);
         for (Undo.Table table : done.tables()) {
             lines.add("            " + table.table() + ": " + table.deleted() + " deleted rows to insert, "
-                    + table.updated() + " updated rows to set back, " + table.inserted() + " inserted rows to delete");
+                    + table.updated() + " updated rows to set back"
+                    + (table.changedColumns().isEmpty() ? "" : " (" + String.join(", ", table.changedColumns()) + ")")
+                    + ", " + table.inserted() + " inserted rows to delete");
         }
+        if (done.largeObjects().saved() > 0) {
+            lines.add("            " + objects(done.largeObjects().saved()) + " to bring back");
+        }
+        notes(done).forEach(note -> lines.add("note        " + note));
         lines.add(
                 "privilege   a superuser; or the owner of these tables, after GRANT SET ON PARAMETER session_replication_role"
                         + (done.isEncrypted() ? ", temp_file_limit" : "")
@@ -116,7 +124,44 @@ final class UndoOptions {
                         + (skipConflicts
                                 ? "rows that later work has touched are named and left out"
                                 : "if later work has touched these rows, the script names them and changes nothing; psql -v skip_conflicts=on leaves them out"));
-        lines.add("next        psql -X -d " + ShellWord.of(done.database()) + " -f " + file);
+        if (done.tables().stream().anyMatch(table -> table.updated() > 0)) {
+            lines.add("            psql -v merge_columns=on sets back the rows in which later work has changed only other columns");
+        }
+        lines.add("next        psql -X " + PsqlCommand.connection(cluster, done.database()) + " -f " + file);
         return lines;
+    }
+
+    /** Returns what the script does not do, or does otherwise than usual. */
+    private static List<String> notes(Undo.Written done) {
+        List<String> notes = new ArrayList<>();
+        done.tables().stream()
+                .filter(table -> table.unpaired() > 0)
+                .forEach(table -> notes.add("the WAL does not show which of the deleted and inserted rows of "
+                        + table.table() + " are one updated row, so the script undoes or skips them together"));
+        if (!done.otherTables().isEmpty()) {
+            notes.add("the transaction has also changed " + String.join(", ", done.otherTables())
+                    + "; the script leaves these as they are");
+        }
+        Undo.LargeObjectCounts objects = done.largeObjects();
+        if (objects.created() > 0) {
+            notes.add("the transaction has created " + objects(objects.created(), objects.firstCreated())
+                    + "; the script removes none, because later rows may refer to them");
+        }
+        if (objects.changed() > 0) {
+            notes.add("the transaction has changed " + objects(objects.changed(), objects.firstChanged())
+                    + " in place; the script does not set that back");
+        }
+        return notes;
+    }
+
+    private static String objects(long count) {
+        return count + (count == 1 ? " large object" : " large objects");
+    }
+
+    private static String objects(long count, List<Long> first) {
+        return objects(count)
+                + first.stream()
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", ", " (", count > first.size() ? " and more)" : ")"));
     }
 }

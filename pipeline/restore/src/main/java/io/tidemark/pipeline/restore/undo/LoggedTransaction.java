@@ -7,6 +7,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
@@ -20,8 +21,10 @@ import io.tidemark.pipeline.wal.log.TransactionEnd;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
 import io.tidemark.pipeline.wal.rmgr.XlogData;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the WAL says about one committed transaction.
@@ -73,6 +77,11 @@ public record LoggedTransaction(
      * @throws RefusedForSafety if the WAL has no commit of this transaction
      */
     public static LoggedTransaction find(RestorePlan plan, long xid, Lsn from) {
+        return find(plan, xid, from, null);
+    }
+
+    /** Does the same, and gives the trail all changes of rows, also those before the backup if the archive still has them. */
+    public static LoggedTransaction find(RestorePlan plan, long xid, Lsn from, @Nullable RowTrail trail) {
         ReplayedLog log = plan.draft().log();
 
         TransactionEnd ends = new TransactionEnd(xid);
@@ -96,10 +105,11 @@ public record LoggedTransaction(
         }
         Set<Long> xids = new HashSet<>(end.subtransactions());
         xids.add(xid);
-        return read(plan, xid, end.lsn(), xids);
+        return read(plan, xid, end.lsn(), xids, trail);
     }
 
-    private static LoggedTransaction read(RestorePlan plan, long xid, Lsn commit, Set<Long> xids) {
+    private static LoggedTransaction read(
+            RestorePlan plan, long xid, Lsn commit, Set<Long> xids, @Nullable RowTrail trail) {
         ReplayedLog log = plan.draft().log();
         Lsn redo = plan.draft().backup().redo();
         long least = Collections.min(xids);
@@ -114,8 +124,15 @@ public record LoggedTransaction(
                 record.blocks()
                         .forEach(block ->
                                 pages.merge(block.relation(), new Pages(block.block(), block.block()), Pages::and));
+                if (trail != null) {
+                    trail.add(record);
+                }
             }
         };
+        boolean isComplete = beganAfterBackup(plan, xid);
+        if (trail != null && !isComplete) {
+            segmentsBefore(log, redo, xid).forEach(segment -> awaitDone(log.records(segment, reading)));
+        }
         Lsn last = commit.alignedDown(log.segmentSize().bytes());
         LogQuestion wrote = facts -> facts.xids() != null
                 && facts.xids().least() <= greatest
@@ -125,7 +142,34 @@ public record LoggedTransaction(
                 .concatWithValues(log.segmentAt(commit))
                 .transform(inTurn(segment -> log.records(segment, reading), 1)));
         log.requireAllRead();
-        return new LoggedTransaction(xid, commit, xids, pages, dropped, beganAfterBackup(plan, xid));
+        return new LoggedTransaction(xid, commit, xids, pages, dropped, isComplete);
+    }
+
+    /** Returns the segments before the backup's first one, back to one that has only older transactions or cannot be read. */
+    private static Deque<WalSegmentName> segmentsBefore(ReplayedLog log, Lsn redo, long xid) {
+        Deque<WalSegmentName> segments = new ArrayDeque<>();
+        int bytes = log.segmentSize().bytes();
+        for (Lsn end = redo.alignedDown(bytes); end.isAfter(new Lsn(bytes)); end = end.plus(-bytes)) {
+            WalSegmentName segment = log.segmentAt(end.plus(-bytes));
+            Set<Boolean> areOlder = new HashSet<>();
+            try {
+                awaitDone(log.records(segment, record -> {
+                    if (record.xid() != 0) {
+                        areOlder.add((int) (record.xid() - xid) < 0);
+                    }
+                }));
+            } catch (RuntimeException unread) {
+                if (Unreadable.isDamagedOrMissing(unread) || Unreadable.isDamagedOrWithoutKey(unread)) {
+                    break;
+                }
+                throw unread;
+            }
+            if (areOlder.equals(Set.of(true))) {
+                break;
+            }
+            segments.addFirst(segment);
+        }
+        return segments;
     }
 
     /** The checkpoint with which the backup begins has the next ID that was free then. */

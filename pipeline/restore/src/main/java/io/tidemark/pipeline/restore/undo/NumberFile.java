@@ -94,7 +94,13 @@ final class NumberFile implements AutoCloseable {
         }
     }
 
-    private void each(LongConsumer action) {
+    /** Ends the writing, and returns the numbers by their positions. */
+    MappedNumbers mapped() {
+        close();
+        return new MappedNumbers(file, size);
+    }
+
+    void each(LongConsumer action) {
         var unused = read(numbers -> {
             numbers.forEachRemaining(action);
             return size;

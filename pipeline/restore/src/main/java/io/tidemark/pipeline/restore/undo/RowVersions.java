@@ -23,6 +23,8 @@ final class RowVersions {
     private final UndoTable table;
     private final String written;
     private final UndoScript script;
+    private final RowTrail trail;
+    private final Taker taker;
 
     /** The places of the older rows that somebody has locked or tried to remove, and that are still there after the commit. */
     private final NumberFile staying;
@@ -33,10 +35,23 @@ final class RowVersions {
     private final NumberFile allAfter;
 
     private long rowsAfter;
-    private int number = -1;
+
+    /** Takes each version that the transaction has written or removed. */
+    interface Taker {
+        /** @param identity the digest of the table and the row's key */
+        void take(UndoTable table, UndoScript.Side side, long place, UUID identity, String line);
+    }
 
     /** @param directory for files that have no values of rows */
-    RowVersions(UndoTable table, LoggedTransaction transaction, UndoScript script, Path directory) {
+    RowVersions(
+            UndoTable table,
+            LoggedTransaction transaction,
+            RowTrail trail,
+            UndoScript script,
+            Taker taker,
+            Path directory) {
+        this.trail = trail;
+        this.taker = taker;
         this.table = table;
         this.written = "(t.xmin::text::int8 <@ " + transaction.xidRanges() + ")";
         this.script = script;
@@ -50,7 +65,7 @@ final class RowVersions {
         return table;
     }
 
-    /** Reads the server that has replayed the commit, and writes the new versions into the script. */
+    /** Reads the server that has replayed the commit, and passes on the new versions. */
     void readAfter(PostgresConnection session) {
         try (staying;
                 added;
@@ -65,12 +80,13 @@ final class RowVersions {
                 each(
                         session,
                         "SELECT " + table.line() + " FROM ONLY " + table.name() + " t",
-                        row -> allAfter.add(script.digest(value(row, 0)).getLeastSignificantBits()));
+                        row -> allAfter.add(
+                                script.digest(table.oid(), value(row, 0)).getLeastSignificantBits()));
             }
         }
     }
 
-    /** Reads the server that has stopped before the commit, and writes the old versions into the script. */
+    /** Reads the server that has stopped before the commit, and passes on the old versions. */
     void readBefore(PostgresConnection session) {
         try (removed) {
             var unused = staying.read(places -> {
@@ -99,12 +115,9 @@ final class RowVersions {
     }
 
     private void write(UndoScript.Side side, QueryResult.Row row, NumberFile digests) {
-        UUID digest = script.digest(value(row, table.key().isEmpty() ? 1 : 2));
+        UUID digest = script.digest(table.oid(), value(row, table.key().isEmpty() ? 1 : 2));
         digests.add(digest.getLeastSignificantBits());
-        if (table.isOfUser()) {
-            number = number < 0 ? script.add(table) : number;
-            script.row(number, side, digest, value(row, 1));
-        }
+        taker.take(table, side, place(row), digest, value(row, 1));
     }
 
     boolean hasChanged() {
@@ -112,17 +125,15 @@ final class RowVersions {
     }
 
     /** Fails if the script could take another row for one of these. */
-    Undo.Table counted() {
-        long both = added.pairsWith(removed);
+    void requireDistinct() {
         if (table.key().isEmpty()
                 && (added.pairsWith(allAfter) != added.size()
                         || removed.pairsWith(removed) != removed.size()
-                        || removed.pairsWith(allAfter) != both)) {
+                        || removed.pairsWith(allAfter) != added.pairsWith(removed))) {
             throw Undo.refused(
                     table.name()
                             + " has no key, and the transaction has changed rows that are equal to others, so a script could not tell them apart");
         }
-        return new Undo.Table(table.name(), removed.size() - both, both, added.size() - both);
     }
 
     private long count(PostgresConnection session) {
@@ -130,15 +141,17 @@ final class RowVersions {
                 value(await(session.query("SELECT count(*)" + table.inPages())).single(), 0));
     }
 
-    private static void each(PostgresConnection session, String query, Consumer<QueryResult.Row> action) {
+    static void each(PostgresConnection session, String query, Consumer<QueryResult.Row> action) {
         awaitBatches(session.rows(query), ROWS_AT_ONCE, () -> Duration.ofSeconds(1), rows -> rows.forEach(action));
     }
 
     /** Returns the {@code ctid} in the first column as one number. */
-    private static long place(QueryResult.Row row) {
+    private long place(QueryResult.Row row) {
         String text = value(row, 0);
         int comma = text.indexOf(',');
-        return Long.parseLong(text, 1, comma, 10) << Short.SIZE
-                | Long.parseLong(text, comma + 1, text.length() - 1, 10);
+        return trail.place(
+                table.file(),
+                Long.parseLong(text, 1, comma, 10),
+                Integer.parseInt(text, comma + 1, text.length() - 1, 10));
     }
 }

@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.restore.undo;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
@@ -12,6 +14,7 @@ import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.ScratchPlace;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.undo.LoggedTransaction.Pages;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -19,6 +22,8 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +43,27 @@ public final class Undo implements AutoCloseable {
             "enable_indexscan=off",
             "enable_indexonlyscan=off",
             "enable_bitmapscan=off",
+            "constraint_exclusion=off",
             "temp_file_limit=0");
 
+    /**
+     * To plan a SELECT, PostgreSQL runs the functions in the table's indexes and statistics, which may need the search path of
+     * production. No query here uses these objects, so the scratch server forgets them.
+     */
+    private static final String WITHOUT_EXPRESSIONS = """
+            UPDATE pg_index SET indisvalid = false WHERE indexprs IS NOT NULL OR indpred IS NOT NULL;
+            DELETE FROM pg_statistic_ext WHERE stxexprs IS NOT NULL""";
+
     private final LoggedTransaction transaction;
+    private final RowTrail trail;
+    private final SystemIdentifier system;
     private final Request request;
     private final ScratchPlace place;
     private final SecureRandom random;
     private final List<RowVersions> versions = new ArrayList<>();
+    private final LargeObjects objects;
+    private List<String> otherTables = List.of();
+    private @Nullable RowPairs pairs;
     private @Nullable UndoScript script;
     private @Nullable Path partial;
     private String database = "";
@@ -62,24 +81,60 @@ public final class Undo implements AutoCloseable {
         }
     }
 
-    /** What the transaction has done to one table. If it has changed the key of a row, that counts as deleted and inserted. */
-    public record Table(String table, long deleted, long updated, long inserted) {}
+    /**
+     * What the transaction has done to one table. A row that has moved to another partition counts there, as updated.
+     *
+     * @param changedColumns those that differ in at least one updated row
+     * @param unpaired how many of the deleted and inserted rows may in truth be updated ones. They are undone or skipped together
+     */
+    public record Table(
+            String table, long deleted, long updated, long inserted, List<String> changedColumns, long unpaired) {}
 
-    /** @param isEncrypted whether the script also sets {@code temp_file_limit} */
+    /**
+     * The lists have the first few OIDs.
+     *
+     * @param saved the script brings these back if they are gone
+     * @param created these stay, because later rows may refer to them
+     * @param changed these have got another content, owner or privileges, and keep them
+     */
+    public record LargeObjectCounts(
+            long saved, long created, List<Long> firstCreated, long changed, List<Long> firstChanged) {}
+
+    /**
+     * @param isEncrypted whether the script also sets {@code temp_file_limit}
+     * @param otherTables those that the transaction has changed too, and that the request leaves out
+     */
     public record Written(
-            Path file, String database, long xid, Lsn commit, List<Table> tables, long bytes, boolean isEncrypted) {}
+            Path file,
+            String database,
+            long xid,
+            Lsn commit,
+            List<Table> tables,
+            long bytes,
+            boolean isEncrypted,
+            LargeObjectCounts largeObjects,
+            List<String> otherTables) {}
 
     /** @param place lives as long as this object */
-    public Undo(LoggedTransaction transaction, Request request, ScratchPlace place, SecureRandom random) {
+    public Undo(
+            LoggedTransaction transaction,
+            RowTrail trail,
+            SystemIdentifier system,
+            Request request,
+            ScratchPlace place,
+            SecureRandom random) {
         this.transaction = transaction;
+        this.trail = trail;
+        this.system = system;
         this.request = request;
         this.place = place;
         this.random = random;
+        this.objects = new LargeObjects(place.root());
     }
 
     static RefusedForSafety refused(String why) {
         return new RefusedForSafety(
-                "the transaction cannot be undone for certain: " + why,
+                "the transaction cannot be undone for certain: " + ServerEncoding.shown(why),
                 "--table NAME limits the script to other tables. Without --undo, extract writes a whole table as it was before the transaction");
     }
 
@@ -87,36 +142,77 @@ public final class Undo implements AutoCloseable {
     public void readAfter(ScratchServer server) {
         database = database(server);
         List<UndoTable> tables = server.in(database, session -> tables(server, session));
+        UndoScript.Target target =
+                new UndoScript.Target(system, server.in(database, PostgresConnection::encoding), isEncrypted(tables));
         try {
+            NumberMap origins = origins(server, tables);
             partial = request.file().begin(place);
-            UndoScript opened =
-                    new UndoScript(partial, transaction.xid(), request.conflicts(), isEncrypted(tables), random);
+            UndoScript opened = new UndoScript(partial, transaction.xid(), request, target, random);
             script = opened;
-            tables.forEach(table -> versions.add(new RowVersions(table, transaction, opened, place.root())));
+            pairs = new RowPairs(opened, objects, transaction, trail, origins, place.root());
+            tables.forEach(table ->
+                    versions.add(new RowVersions(table, transaction, trail, opened, this::take, place.root())));
             read(server, session -> versions.forEach(table -> table.readAfter(session)));
         } catch (IOException | UncheckedIOException e) {
             throw request.file().notWritten(e);
         }
     }
 
+    /** Follows the rows, also in the tables that the script leaves out. Fails if a row has moved between the two kinds. */
+    private NumberMap origins(ScratchServer server, List<UndoTable> covered) {
+        Set<Long> oids = covered.stream().map(UndoTable::oid).collect(Collectors.toSet());
+        List<UndoTable> logged = server.in(
+                database, session -> UndoTable.read(session, LoggedTransaction.relationsOf(transaction.pages())));
+        otherTables = logged.stream()
+                .filter(table -> table.isOfUser() && !oids.contains(table.oid()))
+                .map(table -> ServerEncoding.shown(table.name()))
+                .toList();
+        return trail.origins(logged, (from, to) -> {
+            if (oids.contains(from.oid()) != oids.contains(to.oid())) {
+                throw new RefusedForSafety(
+                        ServerEncoding.shown("the transaction has moved rows between " + from.name() + " and "
+                                + to.name() + ", and a script for only one of them would lose or double these rows"),
+                        "give --table the name of the partitioned table");
+            }
+        });
+    }
+
+    private void take(UndoTable table, UndoScript.Side side, long at, UUID identity, String line) {
+        if (table.isOfLargeObjects()) {
+            objects.add(table, side, Long.parseLong(line));
+        } else if (table.isOfUser() && side == UndoScript.Side.NEW) {
+            requireNonNull(pairs).addNew(table, at, identity, line);
+        } else if (table.isOfUser()) {
+            requireNonNull(pairs).addOld(table, at, identity, line);
+        }
+    }
+
     /** Reads the server that has stopped before the commit, and publishes the script. */
     public Written readBefore(ScratchServer server) {
+        UndoScript opened = requireNonNull(script);
+        RowPairs paired = requireNonNull(pairs);
         try {
             requireSameDefinitions(server);
-            read(server, session -> versions.forEach(table -> table.readBefore(session)));
-            List<RowVersions> changed =
-                    versions.stream().filter(RowVersions::hasChanged).toList();
+            read(server, session -> {
+                versions.forEach(table -> table.readBefore(session));
+                objects.write(session, opened);
+            });
+            List<RowVersions> changed = versions.stream()
+                    .filter(one -> one.hasChanged() && !one.table().isOfLargeObjects())
+                    .toList();
             requireOnlyRows(changed);
-            List<Table> counted = changed.stream().map(RowVersions::counted).toList();
-            requireNonNull(script).finish();
+            changed.forEach(RowVersions::requireDistinct);
+            opened.finish(paired.tables(), paired.unpaired());
             return new Written(
                     request.file().path(),
                     database,
                     transaction.xid(),
                     transaction.commit(),
-                    counted,
+                    paired.counted(),
                     request.file().publish(requireNonNull(partial)),
-                    isEncrypted(versions.stream().map(RowVersions::table).toList()));
+                    isEncrypted(versions.stream().map(RowVersions::table).toList()),
+                    objects.counted(),
+                    otherTables);
         } catch (IOException | UncheckedIOException e) {
             throw request.file().notWritten(e);
         }
@@ -128,6 +224,10 @@ public final class Undo implements AutoCloseable {
 
     private void read(ScratchServer server, Consumer<PostgresConnection> steps) {
         server.asReaderIn(database, READING, session -> {
+            var unused = server.in(database, superuser -> {
+                awaitDone(superuser.query("SET default_transaction_read_only = off"));
+                return await(superuser.query(WITHOUT_EXPRESSIONS));
+            });
             awaitDone(session.query("BEGIN; " + UndoScript.SETTINGS));
             steps.accept(session);
         });
@@ -169,7 +269,8 @@ public final class Undo implements AutoCloseable {
                                 .flatMap(name -> server.storedTables(database, name).stream())
                                 .map(ScratchServer::literal)
                                 .collect(Collectors.joining(", "))
-                        + "]::regclass[])::oid AS oid) named LEFT JOIN (" + logged + ") logged USING (oid)";
+                        + ", 'pg_largeobject', 'pg_largeobject_metadata']::regclass[])::oid AS oid) named LEFT JOIN ("
+                        + logged + ") logged USING (oid)";
         return UndoTable.read(session, relations).stream()
                 .map(table -> table.isOfUser() ? table.withKey(session) : table)
                 .toList();
@@ -197,9 +298,13 @@ public final class Undo implements AutoCloseable {
                         UndoTable::isOfUser, Collectors.mapping(UndoTable::name, Collectors.toList())));
         List<String> ofUser = names.getOrDefault(true, List.of());
         List<String> others = names.getOrDefault(false, List.of());
+        String rest = ofUser.isEmpty() ? "" : "; its other rows are in " + String.join(", ", ofUser);
         if (!others.isEmpty()) {
-            throw refused("it has also run DDL or changed large objects, which shows in " + String.join(", ", others)
-                    + (ofUser.isEmpty() ? "" : "; its other rows are in " + String.join(", ", ofUser)));
+            throw refused("it has also run DDL, which shows in " + String.join(", ", others) + rest);
+        }
+        List<Long> overwritten = objects.counted().firstChanged();
+        if (!overwritten.isEmpty() && request.tables().isEmpty()) {
+            throw refused("it has changed large objects in place, such as " + overwritten.get(0) + rest);
         }
         if (ofUser.isEmpty()) {
             throw new RefusedForSafety("transaction " + transaction.xid() + " has changed no rows"
@@ -209,11 +314,14 @@ public final class Undo implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
+        try (objects) {
             if (script != null) {
                 script.close();
             }
-        } catch (IOException e) {
+            if (pairs != null) {
+                pairs.close();
+            }
+        } catch (IOException | UncheckedIOException e) {
             throw request.file().notWritten(e);
         }
     }

@@ -3,11 +3,14 @@ package io.tidemark.pipeline.restore.undo;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,14 +18,18 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Writes the script for psql: the steps in {@code undo.sql}, with the rows and their tables in the middle. Blocks. */
+/**
+ * Writes the script for psql: the steps in {@code undo.sql}, with the rows, their tables and the functions in the middle. It has the
+ * encoding of the database, so that no text is converted. Blocks.
+ */
 final class UndoScript implements AutoCloseable {
     /** Values are printed with these settings, and the script reads and compares them with the same. */
     static final String SETTINGS = """
@@ -32,13 +39,16 @@ final class UndoScript implements AutoCloseable {
             """;
 
     private static final String ROWS = "-- ROWS\n";
+    private static final List<String> FUNCTIONS =
+            List.of("statements.sql", "compare.sql", "constraints.sql", "apply.sql", "large-objects.sql");
+    private static final String NULL = "\\N";
     private static final int SALT_BYTES = 32;
 
-    private final Writer out;
+    private final OutputStream out;
+    private final ServerEncoding encoding;
     private final String end;
     private final MessageDigest sha256;
     private final byte[] salt = new byte[SALT_BYTES];
-    private final List<UndoTable> tables = new ArrayList<>();
 
     /** Whether the transaction has removed a version of a row, or written it. */
     enum Side {
@@ -46,22 +56,37 @@ final class UndoScript implements AutoCloseable {
         NEW
     }
 
-    /** @param isEncrypted whether the script must keep rows out of unencrypted files */
-    UndoScript(Path file, long xid, Undo.Conflicts conflicts, boolean isEncrypted, SecureRandom random)
-            throws IOException {
-        String steps = steps().replace("-- SETTINGS\n", SETTINGS)
+    /**
+     * The database for which the script is.
+     *
+     * @param isEncrypted whether the script must keep rows out of unencrypted files
+     */
+    record Target(SystemIdentifier system, ServerEncoding encoding, boolean isEncrypted) {}
+
+    UndoScript(Path file, long xid, Undo.Request request, Target target, SecureRandom random) throws IOException {
+        StringBuilder functions = new StringBuilder();
+        for (String name : FUNCTIONS) {
+            functions.append(resource(name)).append('\n');
+        }
+        String steps = resource("undo.sql")
+                .replace("-- SETTINGS\n", SETTINGS)
+                .replace("-- FUNCTIONS\n\n", functions)
                 .replace("@XID@", Long.toString(xid))
-                .replace("@SKIP@", conflicts == Undo.Conflicts.SKIP ? "on" : "off")
-                .replace("@ENCRYPTED@", Boolean.toString(isEncrypted));
+                .replace("@SKIP@", request.conflicts() == Undo.Conflicts.SKIP ? "on" : "off")
+                .replace("@SCOPE@", request.tables().isEmpty() ? "" : " in these tables")
+                .replace("@SYSTEM@", target.system().toString())
+                .replace("@ENCODING@", target.encoding().name())
+                .replace("@ENCRYPTED@", Boolean.toString(target.isEncrypted()));
+        this.encoding = target.encoding();
         this.sha256 = sha256();
         this.end = steps.substring(steps.indexOf(ROWS) + ROWS.length());
         random.nextBytes(salt);
-        this.out = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
-        out.write(steps, 0, steps.indexOf(ROWS));
+        this.out = new BufferedOutputStream(Files.newOutputStream(file));
+        write(steps.substring(0, steps.indexOf(ROWS)));
     }
 
-    private static String steps() throws IOException {
-        try (InputStream in = requireNonNull(UndoScript.class.getResourceAsStream("undo.sql"))) {
+    private static String resource(String name) throws IOException {
+        try (InputStream in = requireNonNull(UndoScript.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
@@ -75,43 +100,61 @@ final class UndoScript implements AutoCloseable {
     }
 
     /** Returns a digest that says nothing about the text, because its salt exists only in this process. */
-    UUID digest(String text) {
+    UUID digest(long number, String text) {
         sha256.update(salt);
-        ByteBuffer digest = ByteBuffer.wrap(sha256.digest(text.getBytes(StandardCharsets.UTF_8)));
+        sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
+        ByteBuffer digest = ByteBuffer.wrap(sha256.digest(encoding.encode(text)));
         return new UUID(digest.getLong(), digest.getLong());
     }
 
-    /** Returns the number that the rows of a table have in the script. */
-    int add(UndoTable table) {
-        tables.add(table);
-        return tables.size();
+    /**
+     * @param table counts from 1
+     * @param pair the same for the old and the new version of a row
+     * @param partner for an old version, the other partition that has the new one
+     */
+    void row(int table, Side side, UUID pair, @Nullable Integer partner, String line) {
+        write(table + (side == Side.OLD ? "\tt\t" : "\tf\t") + pair + "\t" + (partner == null ? NULL : partner) + "\t"
+                + escaped(line) + "\n");
     }
 
-    /** @param identity the same for the old and the new version of a row */
-    void row(int table, Side side, UUID identity, String line) {
-        String escaped = line.replace("\\", "\\\\")
+    /** @param type below 0, as in {@code large-objects.sql} */
+    void ofLargeObject(int type, String line) {
+        write(type + ("\t" + NULL).repeat(3) + "\t" + escaped(line) + "\n");
+    }
+
+    private static String escaped(String line) {
+        return line.replace("\\", "\\\\")
                 .replace("\n", "\\n")
                 .replace("\r", "\\r")
                 .replace("\t", "\\t");
+    }
+
+    private void write(String text) {
         try {
-            out.write(table + (side == Side.OLD ? "\tt\t" : "\tf\t") + identity + "\t" + escaped + "\n");
+            out.write(encoding.encode(text));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Writes all that follows the rows. Without it, the script changes nothing. */
-    void finish() throws IOException {
-        out.write("\\.\n\n");
+    /**
+     * Writes all that follows the rows. Without it, the script changes nothing.
+     *
+     * @param tables in the order of their numbers
+     * @param unpaired the roots of the tables whose rows without a pair form a group
+     */
+    void finish(List<UndoTable> tables, Set<Long> unpaired) throws IOException {
+        write("\\.\n\n");
         for (int i = 0; i < tables.size(); i++) {
             UndoTable table = tables.get(i);
-            out.write("INSERT INTO pg_temp.undo_table (tab, name, definition, key_columns, key_operators) VALUES ("
-                    + (i + 1) + ", "
+            write("INSERT INTO pg_temp.undo_table VALUES (" + (i + 1) + ", "
                     + literal(table.name()) + ", " + literal(table.definition()) + ", "
+                    + table.columns().size() + ", "
                     + array(table, UndoTable.KeyColumn::name) + ", "
-                    + array(table, UndoTable.KeyColumn::equality) + ");\n");
+                    + array(table, UndoTable.KeyColumn::equality) + ", "
+                    + (unpaired.contains(table.tree().root()) ? table.tree().root() : "NULL") + ");\n");
         }
-        out.write(end);
+        write(end);
         out.flush();
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.undo.LoggedTransaction;
+import io.tidemark.pipeline.restore.undo.RowTrail;
 import io.tidemark.pipeline.restore.undo.Undo;
 import java.nio.file.Path;
 
@@ -22,20 +23,22 @@ public record UndoOperation(CommandContext context, RestoreOperation restore, Re
     /** @param request its target is just before the commit of the transaction */
     public Undone run(RestoreRequest request, long xid, Undo.Request asked) {
         asked.file().requireWritable();
-        try (ScratchCopy before = new ScratchCopy(context, restore, rules, audience)) {
+        try (ScratchCopy before = new ScratchCopy(context, restore, rules, audience);
+                RowTrail trail = new RowTrail(before.place().root())) {
             RestorePlan plan = before.planForRows(request);
             if (plan.keys() != null) {
                 asked.file().requirePlaintextAllowed();
             }
             Path program = before.requirePossible(plan);
             LoggedTransaction transaction =
-                    LoggedTransaction.find(plan, xid, plan.draft().replayEnd().plus(-1));
+                    LoggedTransaction.find(plan, xid, plan.draft().replayEnd().plus(-1), trail);
             if (!transaction.commit().equals(plan.draft().stop().reached())) {
                 throw new RefusedForSafety(
                         "recovery would not stop at the commit of transaction " + xid + ", at " + transaction.commit(),
                         "name the transaction itself: --xid " + xid);
             }
-            try (Undo undo = new Undo(transaction, asked, before.place(), context.random())) {
+            try (Undo undo = new Undo(
+                    transaction, trail, plan.draft().system().system(), asked, before.place(), context.random())) {
                 try (ScratchCopy after = new ScratchCopy(context, restore, rules, audience)) {
                     undo.readAfter(after.logIn(after.recover(
                             after.planForRows(justAfter(request, plan, transaction)), program, anew -> {})));
