@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowPairs implements AutoCloseable {
     private final UndoScript script;
-    private final LargeObjects objects;
+    private final LostObjects objects;
     private final NumberMap origins;
     private final boolean pairsByKey;
 
@@ -62,7 +62,7 @@ final class RowPairs implements AutoCloseable {
     /** @param directory for files that have no values of rows */
     RowPairs(
             UndoScript script,
-            LargeObjects objects,
+            LostObjects objects,
             LoggedTransaction transaction,
             RowTrail trail,
             NumberMap origins,

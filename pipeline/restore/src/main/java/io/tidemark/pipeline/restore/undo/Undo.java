@@ -61,7 +61,7 @@ public final class Undo implements AutoCloseable {
     private final ScratchPlace place;
     private final SecureRandom random;
     private final List<RowVersions> versions = new ArrayList<>();
-    private final LargeObjects objects;
+    private final LostObjects objects;
     private List<String> otherTables = List.of();
     private @Nullable RowPairs pairs;
     private @Nullable UndoScript script;
@@ -129,7 +129,7 @@ public final class Undo implements AutoCloseable {
         this.request = request;
         this.place = place;
         this.random = random;
-        this.objects = new LargeObjects(place.root());
+        this.objects = new LostObjects(place.root());
     }
 
     static RefusedForSafety refused(String why) {

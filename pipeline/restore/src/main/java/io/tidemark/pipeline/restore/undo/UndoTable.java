@@ -131,7 +131,7 @@ record UndoTable(
     }
 
     boolean isOfLargeObjects() {
-        return oid == LargeObjects.PAGES || oid == LargeObjects.METADATA;
+        return oid == LostObjects.PAGES || oid == LostObjects.METADATA;
     }
 
     boolean hasSameDefinition(UndoTable other) {
@@ -164,7 +164,7 @@ record UndoTable(
     /** The owner and the comment of a large object come and go with it, and are no sign of DDL. */
     private String withoutLargeObjects() {
         return oid == DEPENDENCIES_ON_ROLES
-                ? " AND t.classid <> " + LargeObjects.PAGES
-                : oid == COMMENTS ? " AND t.classoid <> " + LargeObjects.PAGES : "";
+                ? " AND t.classid <> " + LostObjects.PAGES
+                : oid == COMMENTS ? " AND t.classoid <> " + LostObjects.PAGES : "";
     }
 }

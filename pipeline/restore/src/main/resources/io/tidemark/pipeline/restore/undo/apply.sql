@@ -10,7 +10,6 @@ EXCEPTION WHEN integrity_constraint_violation THEN
     IF low = high THEN
         RETURN QUERY SELECT low, 'constraint ' || coalesce(nullif(refusing, ''), 'NOT NULL or of the partition') || ' refuses the old row';
     ELSE
-        EXECUTE format('CREATE INDEX IF NOT EXISTS undo_id_%s ON %s (id)', t.tab, t.stage);
         RETURN QUERY SELECT * FROM pg_temp.undo_insert(t, low, (low + high) / 2);
         RETURN QUERY SELECT * FROM pg_temp.undo_insert(t, (low + high) / 2 + 1, high);
     END IF;

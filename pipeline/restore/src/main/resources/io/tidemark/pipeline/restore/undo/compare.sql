@@ -153,6 +153,9 @@ BEGIN
         PERFORM pg_temp.undo_find(t, 'known', $sql$s.kind <> 'd'$sql$, $sql$place = f.place, is_known = f.is_known,
             old_place = CASE WHEN kind = 'u' AND NOT is_rekeyed THEN f.place END, is_old = kind = 'u' AND f.is_old$sql$);
         PERFORM pg_temp.undo_find(t, 'was', 's.is_rekeyed', 'old_place = f.place, is_old = f.is_old');
+        -- The planner cannot estimate conditions on whole rows. With these indexes, a wrong estimate does little harm.
+        EXECUTE format('CREATE INDEX ON %s (id); CREATE INDEX ON %1$s (pair); CREATE INDEX ON %1$s (place) WHERE place IS NOT NULL;
+            CREATE INDEX ON %1$s (old_place) WHERE old_place IS NOT NULL', t.stage);
         PERFORM pg_temp.undo_analyze(t);
         PERFORM pg_temp.undo_judge(t);
     END LOOP;

@@ -34,6 +34,10 @@ CREATE FUNCTION pg_temp.undo_mark(t pg_temp.undo_table, why text, condition text
         'UPDATE %s s SET conflict = %L, is_dependent = true WHERE s.conflict IS NULL AND %s RETURNING s.id', t.stage, why, condition))
 $$;
 
+-- Does the same for a condition that joins two stages by values, for which they have no index.
+CREATE FUNCTION pg_temp.undo_mark_by_values(t pg_temp.undo_table, why text, condition text) RETURNS bigint
+LANGUAGE sql SET enable_nestloop = off AS $$ SELECT pg_temp.undo_mark(t, why, condition) $$;
+
 -- A reference means a row, and not a value: after the undo, another row may have that value. So a row keeps its key while a row
 -- refers to it that the script does not set back. And a row is not set back if the row that it referred to stays away.
 -- That also holds for a row that the transaction has deleted and inserted again, whose pair does not begin with zeros.
@@ -63,7 +67,7 @@ BEGIN
         END IF;
         CONTINUE WHEN NOT c.is_child;
         FOR other IN SELECT * FROM pg_temp.undo_parts(c.parent) WHERE has_conflicts LOOP
-            marked := marked + pg_temp.undo_mark(t, format('its row in %s is not put back (%s)', c.parent, c.name), format($sql$
+            marked := marked + pg_temp.undo_mark_by_values(t, format('its row in %s is not put back (%s)', c.parent, c.name), format($sql$
                 s.kind <> 'i' AND EXISTS (
                     SELECT FROM %s p WHERE p.conflict IS NOT NULL AND NOT p.undone AND %s
                         AND (p.kind = 'd' OR p.pair > '00000000-0000-0000-ffff-ffffffffffff' OR (%s) IS NOT TRUE))$sql$,
@@ -96,7 +100,6 @@ BEGIN
     -- After SET id = id - 1, each row waits for the key of the next one. The whole chain is followed at once.
     EXECUTE format('SELECT bool_or(is_held) AND count(conflict) > 0 FROM %s', t.stage) INTO has_chains;
     IF has_chains THEN
-        EXECUTE format('CREATE INDEX IF NOT EXISTS undo_held_%s ON %s (old_place)', t.tab, t.stage);
         marked := marked + pg_temp.undo_mark(t, 'its key is taken by a row that has a conflict', format($sql$
             s.id IN (
                 WITH RECURSIVE staying (id, place) AS (

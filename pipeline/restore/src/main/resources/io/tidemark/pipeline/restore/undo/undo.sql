@@ -51,6 +51,7 @@ SELECT @ENCRYPTED@ AS undo_encrypted \gset
 \set work_mem 1GB
 \endif
 SET LOCAL default_table_access_method = tde_heap; SET LOCAL temp_file_limit = 0; SET LOCAL work_mem = :'work_mem';
+SET LOCAL maintenance_work_mem = :'work_mem';
 \endif
 
 -- The tables. The rows that could not be paired form one group in all tables with the same unpaired_group.

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * Writes large objects into the script: those that the transaction has removed, and those that its old rows refer to, because a later
  * clean-up may have removed them. Blocks.
  */
-final class LargeObjects implements AutoCloseable {
+final class LostObjects implements AutoCloseable {
     /** The OID of {@code pg_largeobject}, which other catalogs also use as the class of a large object. */
     static final long PAGES = 2613;
 
@@ -49,7 +49,7 @@ final class LargeObjects implements AutoCloseable {
     private long changed;
 
     /** @param directory for files that have no values of rows */
-    LargeObjects(Path directory) {
+    LostObjects(Path directory) {
         this.directory = directory;
         this.seen = new NumberFile(directory.resolve("objects"));
     }
