@@ -125,7 +125,8 @@ final class UndoOptions {
                                 ? "rows that later work has touched are named and left out"
                                 : "if later work has touched these rows, the script names them and changes nothing; psql -v skip_conflicts=on leaves them out"));
         if (done.tables().stream().anyMatch(table -> table.updated() > 0)) {
-            lines.add("            psql -v merge_columns=on sets back the rows in which later work has changed only other columns");
+            lines.add(
+                    "            psql -v merge_columns=on sets back the rows in which later work has changed only other columns");
         }
         lines.add("next        psql -X " + PsqlCommand.connection(cluster, done.database()) + " -f " + file);
         return lines;
