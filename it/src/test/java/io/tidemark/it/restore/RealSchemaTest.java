@@ -84,6 +84,9 @@ final class RealSchemaTest {
         String odd =
                 "CREATE TABLE \"größe\" (\"für\" text PRIMARY KEY); INSERT INTO \"größe\" VALUES ('Müller'), ('\u0081');";
         sql("bytes", encryption() + odd + "CREATE TABLE locked AS TABLE \"größe\";");
+        sql("bytes", """
+            CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+            CREATE TRIGGER stamp BEFORE INSERT ON locked FOR EACH ROW EXECUTE FUNCTION stamp();""");
         sql("bytes", "CREATE DATABASE \"büro\" TEMPLATE template0 ENCODING WIN1252 LOCALE 'C';");
         sql("b%FCro", encryption() + odd);
         cluster.backup(server);
@@ -181,7 +184,12 @@ final class RealSchemaTest {
         assertSucceeds(load("bytes", "-1", "-f", "bytes.sql"));
         assertThat(sql("bytes", rows)).isEqualTo("4dfc6c6c6572\n81");
 
-        extract("--table", "büro.public.größe", "--name", "sound", "--data-only", "--out", "windows.sql");
+        String said = extract(
+                "--table", "büro.public.größe", "--name", "sound", "--data-only", "--json", "--out", "windows.sql");
+        assertThat(said)
+                .containsPattern("\"encoding\": ?\"WIN1252\"")
+                .contains("\"leftOut\"")
+                .doesNotContain("storedNames");
         assertSucceeds(load("b%FCro", "-1", "-f", "windows.sql"));
         assertThat(sql("b%FCro", rows)).isEqualTo("4dfc6c6c6572\n81");
     }
@@ -190,7 +198,7 @@ final class RealSchemaTest {
     void tableThatAPreparedTransactionLocks_isExtracted_asCsvInItsOwnEncoding() throws IOException {
         String said = extract("--table", "bytes.public.locked", "--name", "locked", "--out", "locked.csv");
 
-        assertThat(said).contains("prepared transaction", "ENCODING sql_ascii");
+        assertThat(said).contains("prepared transaction", "ENCODING sql_ascii", "fires the triggers stamp");
         assertThat(Files.readString(files.resolve("locked.csv"), StandardCharsets.ISO_8859_1))
                 .isEqualTo("für\nMüller\n\u0081\n");
     }
