@@ -146,6 +146,7 @@ public final class RestoreCommand implements Verb {
         List<String> configuration =
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
         UndoneStatement statement = asked.before(times);
+        TargetOptions.remarkOn(statement, context.console());
         try (RestoreOperation operation = new RestoreOperation(
                 context, asOf.apply(context, repositories), expected, configuration, creation.keysOf(request))) {
             TurningPoint point = statement == null

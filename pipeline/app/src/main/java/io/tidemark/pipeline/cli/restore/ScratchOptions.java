@@ -112,6 +112,7 @@ final class ScratchOptions {
         RestoreRequest request =
                 target.request(context.workingDirectory(), times).with(databases, keys.choice());
         UndoneStatement statement = target.before(times);
+        TargetOptions.remarkOn(statement, context.console());
         ServerProcess.requireUnprivileged();
         if (statement == null) {
             return new Aim(request, null);

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
+import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.request.BranchName;
@@ -146,6 +147,14 @@ final class TargetOptions {
         }
         UndoneStatement statement = UndoneStatement.parse(before);
         return since == null ? statement : statement.notBefore(times.read(since));
+    }
+
+    /** Tells the user if the statement of {@code --before} has a condition that the search cannot use. */
+    static void remarkOn(@Nullable UndoneStatement statement, Console console) {
+        if (statement != null && statement.hasCondition()) {
+            console.remark("the WHERE in --before is ignored, because the WAL has no statements: any " + statement
+                    + " matches, with all that its transaction has changed");
+        }
     }
 
     private RecoveryGoal.Follow follow() {

@@ -221,11 +221,6 @@ public final class RestoreOperation implements AutoCloseable {
      *     with that of the first one
      */
     public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement, Candidates.Choice choice) {
-        if (statement.hasCondition()) {
-            context.console()
-                    .remark("the WHERE in --before is ignored, because the WAL has no statements: any " + statement
-                            + " matches, with all that its transaction has changed");
-        }
         AtomicBoolean asked = new AtomicBoolean();
         Candidates.Choice once = candidates -> {
             asked.set(true);

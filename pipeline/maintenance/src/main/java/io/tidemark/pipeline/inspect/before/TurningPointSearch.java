@@ -13,7 +13,6 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.names.DropSearch;
-import io.tidemark.pipeline.catalog.names.NameSources;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
@@ -54,7 +53,6 @@ public final class TurningPointSearch {
     private final ArchivedPath path;
     private final DropSearch removals;
     private final RowSearch rows;
-    private final NameSources sources;
 
     private TurningPointSearch(
             String repository, ArchivedLog log, ArchivedPath path, Inventory inventory, Scheduler cpu) {
@@ -62,7 +60,6 @@ public final class TurningPointSearch {
         this.log = log;
         this.path = path;
         this.removals = new DropSearch(log, inventory, cpu);
-        this.sources = new NameSources(log, inventory, cpu);
         this.rows = new RowSearch(log, inventory, path.spans(), cpu);
     }
 
@@ -159,9 +156,10 @@ public final class TurningPointSearch {
 
     private TurningPoint newestRemoval(UndoneStatement statement) {
         List<LogSpan> way = path.spans();
-        Stream<RemovedObjects> matching = statement.column() == null
+        String column = statement.column();
+        Stream<RemovedObjects> matching = column == null
                 ? removals.newestFirst(way, statement.wanted()).filter(statement::isOf)
-                : new ColumnSearch(log, path, sources, statement).newest().stream();
+                : removals.newestOfColumn(way, statement.wanted(), column).stream();
         List<TurningPoint.Other> found = matching.limit(1 + MOST_OTHERS)
                 .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
                 .toList();
@@ -181,7 +179,7 @@ public final class TurningPointSearch {
                     "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
                             + way.get(0).first() + " to "
                             + way.get(way.size() - 1).last(),
-                    statement.column() != null
+                    column != null
                             ? "check the names of the table and the column. If it has just happened, run SELECT pg_catalog.pg_switch_wal() on the server, so that it is archived"
                             : hint(
                                     statement,

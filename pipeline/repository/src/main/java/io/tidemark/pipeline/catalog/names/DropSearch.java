@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import reactor.core.scheduler.Scheduler;
 
@@ -40,6 +41,15 @@ public final class DropSearch {
         List<Stretch> stretches = new ArrayList<>(sources.stretches(way));
         Collections.reverse(stretches);
         return stretches.stream().flatMap(stretch -> in(way, stretch, wanted));
+    }
+
+    /**
+     * Returns the newest transaction that has dropped a column of a table.
+     *
+     * @param way as for {@link #newestFirst}
+     */
+    public Optional<RemovedObjects> newestOfColumn(List<LogSpan> way, WantedName table, String column) {
+        return new ColumnSearch(log, way, sources, table, column).newest();
     }
 
     /**

@@ -101,7 +101,8 @@ public final class TableNames {
     }
 
     /** Returns the name of a database; null if it is not known. The position must not be before that of the last call. */
-    public @Nullable String database(long oid, Lsn at) {
+    @Nullable
+    String database(long oid, Lsn at) {
         advanceTo(at);
         return names.database(oid);
     }

@@ -4,6 +4,7 @@
 --     psql -X -d DATABASE -f FILE -v skip_conflicts=on    leaves out the rows with conflicts
 --     psql -X -d DATABASE -f FILE -v merge_columns=on     sets back only the changed columns, if later work has changed others
 --
+-- It runs only on the cluster of the backup, or on a copy of it; -v system_identifier=N names another.
 -- It is one transaction, and can be run again without harm.
 \set ON_ERROR_STOP on
 \set ON_ERROR_ROLLBACK off

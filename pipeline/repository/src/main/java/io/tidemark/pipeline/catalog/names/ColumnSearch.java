@@ -1,17 +1,12 @@
-package io.tidemark.pipeline.inspect.before;
+package io.tidemark.pipeline.catalog.names;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitFirst;
-import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.catalog.names.NameSources;
-import io.tidemark.pipeline.catalog.names.RemovedObject;
-import io.tidemark.pipeline.catalog.names.RemovedObjects;
-import io.tidemark.pipeline.catalog.names.TableNames;
-import io.tidemark.pipeline.inspect.find.ArchivedPath;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.wal.heap.RelationKind;
@@ -25,22 +20,23 @@ import java.util.Set;
 /** Finds the newest transaction that has dropped a column. No index knows about columns, so it reads the WAL from its end. */
 final class ColumnSearch {
     private final ArchivedLog log;
-    private final ArchivedPath path;
+    private final List<LogSpan> way;
     private final NameSources sources;
-    private final UndoneStatement statement;
+    private final WantedName wanted;
+    private final String column;
     private final List<byte[]> spellings;
 
-    ColumnSearch(ArchivedLog log, ArchivedPath path, NameSources sources, UndoneStatement statement) {
+    ColumnSearch(ArchivedLog log, List<LogSpan> way, NameSources sources, WantedName wanted, String column) {
         this.log = log;
-        this.path = path;
+        this.way = way;
         this.sources = sources;
-        this.statement = statement;
-        this.spellings =
-                ServerEncoding.spellings(requireNonNull(statement.column())).toList();
+        this.wanted = wanted;
+        this.column = column;
+        this.spellings = ServerEncoding.spellings(column).toList();
     }
 
     Optional<RemovedObjects> newest() {
-        List<NameSources.Stretch> stretches = sources.stretches(path.spans());
+        List<NameSources.Stretch> stretches = sources.stretches(way);
         for (int i = stretches.size() - 1; i >= 0; i--) {
             Optional<RemovedObjects> found = newestIn(stretches.get(i));
             if (found.isPresent()) {
@@ -51,21 +47,25 @@ final class ColumnSearch {
     }
 
     private Optional<RemovedObjects> newestIn(NameSources.Stretch stretch) {
-        TableNames names = sources.tables(stretch, path.between(stretch.namesFrom(), stretch.end()));
-        Set<TableNames.Id> tables = names.named(statement.wanted());
+        TableNames names =
+                sources.tables(stretch, LogSpan.between(way, stretch.namesFrom(), stretch.end(), log.segmentSize()));
+        Set<TableNames.Id> tables = names.named(wanted);
         if (tables.isEmpty()) {
             return Optional.empty();
         }
         List<RemovedObjects> found = new ArrayList<>();
-        return awaitFirst(log.backwards(path.between(stretch.from(), stretch.end()), facts -> true), one -> {
-                    awaitDone(log.records(one.segment(), record -> {
-                        Lsn at = record.start().lsn();
-                        if (!at.isBefore(stretch.from()) && at.isBefore(stretch.end())) {
-                            dropIn(one.segment(), record, tables, names).ifPresent(found::add);
-                        }
-                    }));
-                    return !found.isEmpty();
-                })
+        return awaitFirst(
+                        log.backwards(
+                                LogSpan.between(way, stretch.from(), stretch.end(), log.segmentSize()), facts -> true),
+                        one -> {
+                            awaitDone(log.records(one.segment(), record -> {
+                                Lsn at = record.start().lsn();
+                                if (!at.isBefore(stretch.from()) && at.isBefore(stretch.end())) {
+                                    dropIn(one.segment(), record, tables, names).ifPresent(found::add);
+                                }
+                            }));
+                            return !found.isEmpty();
+                        })
                 .map(any -> found.get(found.size() - 1));
     }
 
@@ -78,7 +78,7 @@ final class ColumnSearch {
         Lsn at = record.start().lsn();
         return tables.stream()
                 .filter(table -> spellings.stream()
-                        .anyMatch(column -> XactData.dropsColumn(record, table.database(), table.number(), column)))
+                        .anyMatch(name -> XactData.dropsColumn(record, table.database(), table.number(), name)))
                 .findFirst()
                 .map(table -> new RemovedObjects(
                         segment,
@@ -91,10 +91,10 @@ final class ColumnSearch {
                                 RemovedObject.How.COLUMN_DROPPED,
                                 table.number(),
                                 RelationKind.TABLE,
-                                statement.wanted().schema(),
-                                statement.wanted().name(),
+                                wanted.schema(),
+                                wanted.name(),
                                 0,
                                 0,
-                                statement.column()))));
+                                column))));
     }
 }
