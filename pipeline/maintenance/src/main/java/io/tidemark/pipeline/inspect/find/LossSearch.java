@@ -94,8 +94,8 @@ final class LossSearch {
             case DROPPED -> LogEvent.Kind.DROP;
             case TRUNCATED -> LogEvent.Kind.TRUNCATE;
             case DATABASE_DROPPED -> LogEvent.Kind.DROP_DATABASE;
-            case ROWS_DELETED, ROWS_UPDATED ->
-                throw new IllegalArgumentException("a search for drops has found rows that were " + how);
+            case ROWS_DELETED, ROWS_UPDATED, COLUMN_DROPPED ->
+                throw new IllegalArgumentException("a search for drops has found a part of a table: " + how.name());
         };
     }
 }
