@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -155,9 +156,11 @@ public final class TurningPointSearch {
 
     private TurningPoint newestRemoval(UndoneStatement statement) {
         List<LogSpan> way = path.spans();
-        List<TurningPoint.Other> found = removals.newestFirst(way, statement.wanted())
-                .filter(statement::isOf)
-                .limit(1 + MOST_OTHERS)
+        String column = statement.column();
+        Stream<RemovedObjects> matching = column == null
+                ? removals.newestFirst(way, statement.wanted()).filter(statement::isOf)
+                : removals.newestOfColumn(way, statement.wanted(), column).stream();
+        List<TurningPoint.Other> found = matching.limit(1 + MOST_OTHERS)
                 .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
                 .toList();
         Lsn newest = found.isEmpty() ? Lsn.INVALID : found.get(0).position();
@@ -176,11 +179,13 @@ public final class TurningPointSearch {
                     "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
                             + way.get(0).first() + " to "
                             + way.get(way.size() - 1).last(),
-                    hint(
-                            statement,
-                            removals.newestFirst(way, WantedName.ANY)
-                                    .limit(1000)
-                                    .toList()));
+                    column != null
+                            ? "check the names of the table and the column. If it has just happened, run SELECT pg_catalog.pg_switch_wal() on the server, so that it is archived"
+                            : hint(
+                                    statement,
+                                    removals.newestFirst(way, WantedName.ANY)
+                                            .limit(1000)
+                                            .toList()));
         }
         return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
     }
