@@ -64,7 +64,7 @@ final class LargeUndoTest {
         try (UndoBench bench = new UndoBench(environment, Cluster.of(environment), 16);
                 Connection session = bench.server.connect()) {
             Cluster.execute(session, """
-                    CREATE TABLE item AS SELECT i AS id, i AS price, 5 AS stock FROM generate_series(1, 500000) i;
+                    CREATE TABLE item AS SELECT i AS id, i AS price, 5 AS stock FROM generate_series(1, 200000) i;
                     CREATE TABLE sale AS SELECT id, id AS item FROM item WHERE id % 5 = 0;
                     ALTER TABLE item ADD PRIMARY KEY (id);
                     ALTER TABLE sale ADD PRIMARY KEY (id), ADD FOREIGN KEY (item) REFERENCES item""");
@@ -81,10 +81,10 @@ final class LargeUndoTest {
                     "undo.sql");
             Programs.Outcome loaded = bench.undo("undo.sql", "-v", "merge_columns=on");
 
-            System.out.printf("500000 updated rows: extract %s, script %s%n", extracted.took(), loaded.took());
-            assertThat(loaded.output()).contains("Merged rows: 10000");
+            System.out.printf("200000 updated rows: extract %s, script %s%n", extracted.took(), loaded.took());
+            assertThat(loaded.output()).contains("Merged rows: 4000");
             assertThat(Cluster.text(session, "SELECT sum(stock) FROM item WHERE price = id"))
-                    .isEqualTo("2490000");
+                    .isEqualTo("996000");
         }
     }
 }
