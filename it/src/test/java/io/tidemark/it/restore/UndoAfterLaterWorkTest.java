@@ -102,6 +102,9 @@ final class UndoAfterLaterWorkTest {
         assertThat(bench.extract(8, "--undo", "--xid", xid, "--table", "near", "--out", "half.sql")
                         .errors())
                 .contains("moved rows between public.near and public.far");
+        assertThat(bench.extract(8, "--undo", "--xid", xid, "--table", "purchase", "--out", "half.sql")
+                        .errors())
+                .contains("public.purchase.client has followed the key of public.client", "--table");
     }
 
     @Test

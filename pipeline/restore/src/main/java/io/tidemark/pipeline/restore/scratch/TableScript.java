@@ -173,7 +173,8 @@ final class TableScript {
             }
             String comment = "-- The search path from above stays in effect.";
             script.seek(start + at + 1);
-            script.writeBytes(comment + " ".repeat(EMPTY_PATH.length() - comment.length()));
+            script.write(
+                    (comment + " ".repeat(EMPTY_PATH.length() - comment.length())).getBytes(StandardCharsets.US_ASCII));
         }
     }
 

@@ -62,7 +62,7 @@ public final class Undo implements AutoCloseable {
     private final SecureRandom random;
     private final List<RowVersions> versions = new ArrayList<>();
     private final LostObjects objects;
-    private List<String> otherTables = List.of();
+    private List<UndoTable> otherTables = List.of();
     private @Nullable RowPairs pairs;
     private @Nullable UndoScript script;
     private @Nullable Path partial;
@@ -165,7 +165,6 @@ public final class Undo implements AutoCloseable {
                 database, session -> UndoTable.read(session, LoggedTransaction.relationsOf(transaction.pages())));
         otherTables = logged.stream()
                 .filter(table -> table.isOfUser() && !oids.contains(table.oid()))
-                .map(table -> ServerEncoding.shown(table.name()))
                 .toList();
         return trail.origins(logged, (from, to) -> {
             if (oids.contains(from.oid()) != oids.contains(to.oid())) {
@@ -202,6 +201,10 @@ public final class Undo implements AutoCloseable {
                     .toList();
             requireOnlyRows(changed);
             changed.forEach(RowVersions::requireDistinct);
+            var unused = server.in(database, session -> {
+                FollowedKeys.requireParents(session, paired.counted(), otherTables);
+                return session;
+            });
             opened.finish(paired.tables(), paired.unpaired());
             return new Written(
                     request.file().path(),
@@ -212,7 +215,9 @@ public final class Undo implements AutoCloseable {
                     request.file().publish(requireNonNull(partial)),
                     isEncrypted(versions.stream().map(RowVersions::table).toList()),
                     objects.counted(),
-                    otherTables);
+                    otherTables.stream()
+                            .map(table -> ServerEncoding.shown(table.name()))
+                            .toList());
         } catch (IOException | UncheckedIOException e) {
             throw request.file().notWritten(e);
         }
