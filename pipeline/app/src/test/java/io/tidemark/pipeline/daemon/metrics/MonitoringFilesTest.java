@@ -152,7 +152,7 @@ final class MonitoringFilesTest {
                             case BY_ASKING -> "`check`, service";
                             case BY_SERVICE -> "service";
                         }
-                        + " | `" + one.command().replace("tidemark ", "") + "` |")
+                        + " | `" + String.join(" ", one.command("NAME").words()) + "` |")
                 .collect(Collectors.joining("\n"));
 
         assertThat(Files.readString(ROOT.resolve("docs/operate/findings.md"))).contains(table);
