@@ -151,7 +151,7 @@ final class TimelinesTest {
         assertThat(map.get("lastCommit")).isEqualTo(timelines.get(2).get("lastCommit"));
         assertThat(html.exit()).as(html.said()).isZero();
         assertThat(Files.readString(page))
-                .contains("Timeline 3", " restore --to /srv/copy")
+                .contains("Timeline 3", " restore --config " + cluster.product().configuration() + " --to /srv/copy")
                 .endsWith("</html>\n");
     }
 

@@ -51,8 +51,9 @@ final class TrialTimelineTest {
 
             Programs.Outcome asked = dryRun(cluster);
             assertThat(asked.exit()).as(asked.said()).isEqualTo(8);
-            assertThat(asked.said()).contains("--timeline 1", "--timeline 2", "timeline --abandon");
-            assertThat(dryRun(cluster, "--before", "drop table journal").said()).contains("timeline --abandon");
+            String abandon = "timeline --config " + cluster.product().configuration() + " --abandon";
+            assertThat(asked.said()).contains("--timeline 1", "--timeline 2", abandon);
+            assertThat(dryRun(cluster, "--before", "drop table journal").said()).contains(abandon);
             assertThat(dryRun(cluster, "--xid", ledger.last().xid()).output())
                     .contains("1, the one that has the transaction");
             Programs.Outcome check = check(cluster, production);

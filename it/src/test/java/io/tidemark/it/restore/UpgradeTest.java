@@ -120,7 +120,9 @@ final class UpgradeTest {
         cluster.backup(old, KEEP_TWO);
         cluster.backup(old, KEEP_TWO);
         softly.assertThat(plan(elsewhere()).exit()).isEqualTo(2);
-        softly.assertThat(cluster.run("info").output()).startsWith("prod: WARN").contains("tidemark init --new-system");
+        softly.assertThat(cluster.run("info").output())
+                .startsWith("prod: WARN")
+                .contains("tidemark init --config " + cluster.product().configuration() + " --new-system");
         softly.assertThat(dataOf(given)).anyMatch(name -> name.endsWith("manifest"));
 
         cluster.run("init", "--new-system");
@@ -149,7 +151,8 @@ final class UpgradeTest {
         softly.assertThat(rehearsed.exit()).isEqualTo(8);
         softly.assertThat(rehearsed.said())
                 .contains("production has no backup: it is the new system " + system(upgraded));
-        softly.assertThat(cluster.product().run("backup", connection).said()).contains("`tidemark setup --new-system`");
+        softly.assertThat(cluster.product().run("backup", connection).said())
+                .contains("`tidemark setup --config " + cluster.product().configuration() + " --new-system`");
 
         // The other cluster runs, and nobody must be told to stop it.
         String two = "default-cluster: other\n"
