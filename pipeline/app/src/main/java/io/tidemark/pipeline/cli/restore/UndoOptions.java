@@ -11,6 +11,7 @@ import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.UndoOperation;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
@@ -112,7 +113,7 @@ final class UndoOptions {
                     + ", " + table.inserted() + " inserted rows to delete");
         }
         if (done.largeObjects().saved() > 0) {
-            lines.add("            " + objects(done.largeObjects().saved()) + " to bring back");
+            lines.add("            " + Plural.of(done.largeObjects().saved(), "large object") + " to bring back");
         }
         notes(done).forEach(note -> lines.add("note        " + note));
         lines.add(
@@ -155,12 +156,8 @@ final class UndoOptions {
         return notes;
     }
 
-    private static String objects(long count) {
-        return count + (count == 1 ? " large object" : " large objects");
-    }
-
     private static String objects(long count, List<Long> first) {
-        return objects(count)
+        return Plural.of(count, "large object")
                 + first.stream()
                         .map(String::valueOf)
                         .collect(Collectors.joining(", ", " (", count > first.size() ? " and more)" : ")"));

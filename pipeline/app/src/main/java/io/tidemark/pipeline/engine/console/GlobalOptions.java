@@ -23,8 +23,7 @@ public record GlobalOptions(
     /** Returns what the commands in messages about a cluster need, so that they act on that cluster. */
     public ClusterHints hints(Configuration configuration, String about, Path workingDirectory) {
         int clusters = configuration.clusters().size();
-        // The recovery sheet names /dev/null, and gives all settings as options. The next command has a file of its
-        // own.
+        // Only the command of the recovery sheet uses /dev/null. The next command reads a real file.
         boolean isOfSheet = "/dev/null".equals(config) && clusters <= 1;
         return ClusterHints.of(config == null || isOfSheet ? null : workingDirectory.resolve(config), about, clusters);
     }
