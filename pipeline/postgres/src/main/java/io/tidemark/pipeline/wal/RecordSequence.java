@@ -53,6 +53,9 @@ final class RecordSequence {
     private final CRC32C crc = new CRC32C();
     private final List<Lsn> badRecords = new ArrayList<>();
 
+    /** How many of the bad records cannot be old bytes after the end of the WAL. */
+    private int certainlyBad;
+
     private State state = State.SEEKING;
     private @Nullable WalPageHeader page;
     private @Nullable WalPageHeader startPage;
@@ -88,6 +91,14 @@ final class RecordSequence {
         return badRecords;
     }
 
+    /**
+     * Returns the bad records of WAL that may end anywhere. A standby leaves old bytes of a recycled file in its last page. They count as
+     * a record only if they link to the last sound one, or if a sound record or another page follows.
+     */
+    List<Lsn> badRecordsBeforeTheEnd() {
+        return badRecords.subList(0, certainlyBad);
+    }
+
     /** Whether the last record was a switch record. */
     boolean isSwitched() {
         return state == State.SWITCHED;
@@ -121,6 +132,7 @@ final class RecordSequence {
         boolean continues = next.has(WalPageHeader.FIRST_IS_CONTINUATION);
         long claimed = Integer.toUnsignedLong(next.remainingBytes());
         page = next;
+        certainlyBad = badRecords.size();
         return switch (state) {
             case SEEKING -> continues ? resume(next, claimed) : begin();
             case BETWEEN ->
@@ -303,6 +315,7 @@ final class RecordSequence {
             damaged(WalEnd.Kind.RECORD_PARTS, problem);
             return;
         }
+        certainlyBad = badRecords.size();
         lastStart = recordStart;
         lastEnd = behind;
         state = isSwitch ? State.SWITCHED : State.BETWEEN;
@@ -320,6 +333,11 @@ final class RecordSequence {
             end = new WalEnd(kind, recordStart, lastEnd, "record at " + recordStart + ": " + why);
         } else if (badRecords.size() < SegmentReport.MAX_BAD_RECORDS) {
             badRecords.add(recordStart);
+            if (!lastStart.isValid()
+                    || !header.hasRemaining()
+                            && RecordHeader.read(header).previous().equals(lastStart)) {
+                certainlyBad = badRecords.size();
+            }
         }
     }
 }

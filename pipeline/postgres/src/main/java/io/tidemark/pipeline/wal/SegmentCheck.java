@@ -154,7 +154,11 @@ public final class SegmentCheck {
                 size,
                 start,
                 start.plus(size.bytes()),
-                newer ? List.of() : records.badRecords(),
+                newer
+                        ? List.of()
+                        : unwritten && extent == Extent.PARTIAL
+                                ? records.badRecordsBeforeTheEnd()
+                                : records.badRecords(),
                 tdeRecords,
                 held.firstOfTde(),
                 parameterChanges,

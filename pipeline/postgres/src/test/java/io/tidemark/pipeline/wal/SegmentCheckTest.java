@@ -9,6 +9,8 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -233,6 +235,53 @@ final class SegmentCheckTest {
         check.feed(ByteBuffer.wrap(recycled));
 
         assertThat(check.finish().badRecords()).isEmpty();
+    }
+
+    /** A standby writes only the bytes that it receives, so the rest of its last page is from the file's earlier use. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 40})
+    void partialSegment_withOldBytesAfterItsLastRecord_hasNoDamagedRecord(int firstOldNumber) {
+        byte[] sound = made(SEED).unfinishedAfter(3000);
+        int end = recordsOf(sound).get(recordsOf(sound).size() - 1);
+        byte[] recycled = sound.clone();
+        Arrays.fill(recycled, end, 8192, (byte) 0x55);
+        ByteBuffer.wrap(recycled).order(ByteOrder.LITTLE_ENDIAN).putInt(end, firstOldNumber);
+
+        assertThat(badRecordsOfPartial(recycled)).isEmpty();
+    }
+
+    @Test
+    void partialSegment_withAnyOtherDamageOnItsLastPage_hasADamagedRecord() {
+        byte[] sound = made(SEED).unfinishedAfter(3000);
+        List<Integer> starts = recordsOf(sound);
+        int last = starts.get(starts.size() - 2);
+        long beforeLast = Lsn.parse("2/500000").value() + starts.get(starts.size() - 3);
+        // Made records have random links. So the right link leaves this one with a wrong CRC.
+        byte[] wrongCrc = sound.clone();
+        ByteBuffer.wrap(wrongCrc).order(ByteOrder.LITTLE_ENDIAN).putLong(last + 8, beforeLast);
+        byte[] wrongLength = wrongCrc.clone();
+        wrongLength[last + 3] ^= (byte) 0x80;
+        byte[] wrongLink = sound.clone();
+        wrongLink[starts.get(1) + 8] ^= 1;
+
+        assertThat(List.of(wrongCrc, wrongLength, wrongLink))
+                .allSatisfy(damaged -> assertThat(badRecordsOfPartial(damaged)).hasSize(1));
+    }
+
+    /** Returns where the records of the first page begin, and where the next one would. */
+    private static List<Integer> recordsOf(byte[] segment) {
+        ByteBuffer bytes = ByteBuffer.wrap(segment).order(ByteOrder.LITTLE_ENDIAN);
+        List<Integer> starts = new ArrayList<>(List.of(WalPageHeader.LONG_BYTES));
+        for (int at = starts.get(0); bytes.getInt(at) != 0; starts.add(at)) {
+            at += (bytes.getInt(at) + 7) & -8;
+        }
+        return starts;
+    }
+
+    private static List<Lsn> badRecordsOfPartial(byte[] segment) {
+        SegmentCheck check = newCheck(NAME, Extent.PARTIAL, SYSTEM);
+        check.feed(ByteBuffer.wrap(segment));
+        return check.finish().badRecords();
     }
 
     @Test
