@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -21,6 +23,7 @@ import io.tidemark.pipeline.backup.source.BackupSource;
 import io.tidemark.pipeline.backup.source.DataDirectory;
 import io.tidemark.pipeline.backup.source.SourceReading;
 import io.tidemark.pipeline.backup.source.StoppedFinalCheck;
+import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.wal.HistoryFiles;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -40,7 +43,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -69,8 +71,8 @@ public final class DirectoryBackup {
     /**
      * Returns what a backup would take, and writes nothing. Fails as {@link #run} does if the directory cannot be backed up.
      */
-    public Mono<BackupPlan> plan(Path directory) {
-        return with(directory, source -> blocking(() -> source.plan(header(source))));
+    public BackupPlan plan(Path directory) {
+        return with(directory, source -> source.plan(header(source)));
     }
 
     /**
@@ -82,27 +84,21 @@ public final class DirectoryBackup {
      *     of a repository. A failed or cancelled backup has no manifest; {@code repair} removes its packs, unless the next
      *     backup continues with them
      */
-    public Mono<BackupResult> run(Path directory) {
+    public BackupResult run(Path directory) {
         return with(directory, source -> {
             Instant began = parts.clock().instant();
             Header header = header(source);
-            return blocking(() -> new StoppedFinalCheck(
-                            source,
-                            source.plan(header),
-                            ConfigurationSearch.ofStopped(source.directory().root(), listed)))
-                    .flatMap(check -> {
-                        parts.progress()
-                                .expect(check.plan().bytes()
-                                        + check.configuration().bytes());
-                        return Mono.usingWhen(
-                                Mono.fromCallable(() -> begin(source, header)),
-                                run -> store(run, check, began),
-                                parts::closeOnFiles);
-                    });
+            StoppedFinalCheck check = new StoppedFinalCheck(
+                    source,
+                    source.plan(header),
+                    ConfigurationSearch.ofStopped(source.directory().root(), listed));
+            parts.progress().expect(check.plan().bytes() + check.configuration().bytes());
+            try (BackupRun run = begin(source, header)) {
+                return run.whileAnnounced(() -> store(run, check, began));
+            }
         });
     }
 
-    /** Blocks on files. */
     private BackupRun begin(BackupSource source, Header header) {
         PgControl control = source.directory().control();
         // A link counts even if it leads nowhere: perhaps the volume with the keys is not mounted.
@@ -114,26 +110,24 @@ public final class DirectoryBackup {
         return new BackupRun(parts, header.label(), system, node, detector, control.blockSize());
     }
 
-    private Mono<BackupResult> store(BackupRun run, StoppedFinalCheck check, Instant began) {
+    private BackupResult store(BackupRun run, StoppedFinalCheck check, Instant began) {
         BackupSource source = check.source();
         Header header = check.header();
         SystemIdentifier system = header.cluster().systemIdentifier();
         run.needFrom(WalSegmentName.of(
                 header.timeline(), header.redo(), header.cluster().segmentSize()));
-        return run.whileAnnounced(histories(source, system, run.targets())
-                .then(parts.storeKeyFiles(source.keys(), system, node, run.targets()))
-                .then(run.store(
-                        BackedUpCluster.of(header),
-                        pieces(run, source)
-                                .concatWith(Flux.defer(
-                                        () -> check.configuration().pieces(shape(source), began, run.slots())))))
-                .then(Mono.defer(() -> run.publish(
-                        check,
-                        Stream.concat(check.configuration().warnings().stream(), check.plan().warnings().stream())
-                                .limit(BackupPlan.MAX_WARNINGS)
-                                .toList(),
-                        null,
-                        began))));
+        awaitDone(histories(source, system, run.targets()));
+        awaitDone(parts.storeKeyFiles(source.keys(), system, node, run.targets()));
+        awaitDone(run.store(
+                BackedUpCluster.of(header),
+                pieces(run, source)
+                        .concatWith(
+                                Flux.defer(() -> check.configuration().pieces(shape(source), began, run.slots())))));
+        List<String> warnings = Stream.concat(
+                        check.configuration().warnings().stream(), check.plan().warnings().stream())
+                .limit(BackupPlan.MAX_WARNINGS)
+                .toList();
+        return await(run.publish(check, warnings, null, began));
     }
 
     /**
@@ -198,16 +192,22 @@ public final class DirectoryBackup {
     }
 
     /** Inspects the directory and reads pg_tde's keys in it, then does the work. The keys are wiped afterwards. */
-    private <T> Mono<T> with(Path path, Function<BackupSource, Mono<T>> work) {
-        return blocking(() -> DataDirectory.inspect(path))
-                .flatMap(directory -> Mono.usingWhen(
-                        Mono.fromSupplier(() ->
-                                parts.keys(new TdeDirectory(directory.root(), parts.files()), directory.root(), node)),
-                        keys -> keys.look()
-                                .doOnSuccess(looked -> parts.reportClosedKeys(keys))
-                                .then(blocking(() -> BackupSource.of(directory, keys)))
-                                .flatMap(work),
-                        parts::closeOnFiles));
+    private <T> T with(Path path, Work<T> work) {
+        try {
+            DataDirectory directory = DataDirectory.inspect(path);
+            try (SeenKeys keys =
+                    parts.keys(new TdeDirectory(directory.root(), parts.files()), directory.root(), node)) {
+                awaitDone(keys.look());
+                parts.reportClosedKeys(keys);
+                return work.on(BackupSource.of(directory, keys));
+            }
+        } catch (IOException e) {
+            throw SourceFailure.ofSource(e);
+        }
+    }
+
+    private interface Work<T> {
+        T on(BackupSource source) throws IOException;
     }
 
     private Header header(BackupSource source) {

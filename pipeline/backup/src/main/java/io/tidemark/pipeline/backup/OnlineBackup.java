@@ -1,6 +1,11 @@
 package io.tidemark.pipeline.backup;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -20,6 +25,7 @@ import io.tidemark.pipeline.backup.online.StreamedPieces;
 import io.tidemark.pipeline.backup.online.SummarizedReading;
 import io.tidemark.pipeline.backup.pack.EarlierLost;
 import io.tidemark.pipeline.backup.pack.EncryptionDetector;
+import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.piece.TornPages;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
@@ -50,12 +56,14 @@ import io.tidemark.pipeline.postgres.BaseBackupCommand.ManifestChecksums;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -76,6 +84,8 @@ import reactor.core.publisher.Mono;
  * <p>{@link DirectoryBackup} does the same for a server that is stopped.
  */
 public final class OnlineBackup {
+    private static final Duration TO_CLOSE = Duration.ofSeconds(2);
+
     /**
      * What the caller asks for.
      *
@@ -151,53 +161,50 @@ public final class OnlineBackup {
     }
 
     /** Returns what a backup would do. Changes nothing on the server or in the repositories. */
-    public Mono<Plan> plan() {
-        return Mono.usingWhen(
-                server,
-                session -> Mono.fromSupplier(() -> requireArchiving(session.server()))
-                        .then(locate(session))
-                        .flatMap(found -> reading(session, found)
-                                .flatMap(reading -> session.databaseBytes()
-                                        .flatMap(bytes -> encryption(session, found)
-                                                .zipWhen(
-                                                        known -> configuration(session, found),
-                                                        (encryption, files) -> new Plan(
-                                                                session.server(),
-                                                                bytes,
-                                                                encryption,
-                                                                reading,
-                                                                session.server().notIncluded(files)))))),
-                ServerSession::close);
+    public Plan plan() {
+        ServerSession session = await(server);
+        try {
+            Site found = site.apply(requireArchiving(session.server()));
+            BackupResult.Reading way = reading(session, found);
+            long bytes = await(session.databaseBytes());
+            TdeSummary encryption = encryption(session, found);
+            List<String> notIncluded = session.server().notIncluded(configuration(session, found));
+            return new Plan(session.server(), bytes, encryption, way, notIncluded);
+        } finally {
+            close(session);
+        }
     }
 
     /** If the server has its data directory under another path, as in a container, it also has other files in {@code /etc}. */
-    private static Mono<FoundConfiguration> configuration(ServerSession session, Site site) {
-        return sequential(() -> {
-                    OnlineServer server = session.server();
-                    Path here = site.dataDirectory();
-                    Path directory = server.dataDirectory().orElse(null);
-                    if (directory == null) {
-                        return here == null
-                                ? FoundConfiguration.NONE
-                                : ConfigurationSearch.ofStopped(here, site.listed());
-                    }
-                    boolean isLocal = here != null && Files.exists(directory) && Files.isSameFile(here, directory);
-                    HostFiles remote = session.files();
-                    return new ConfigurationSearch(isLocal ? HostFiles.local().orElse(remote) : remote, directory)
-                            .find(server.settings(), site.listed());
-                })
-                .onErrorMap(IOException.class, SourceFailure::ofSource);
+    private static FoundConfiguration configuration(ServerSession session, Site site) {
+        OnlineServer server = session.server();
+        Path here = site.dataDirectory();
+        Path directory = server.dataDirectory().orElse(null);
+        try {
+            if (directory == null) {
+                return here == null ? FoundConfiguration.NONE : ConfigurationSearch.ofStopped(here, site.listed());
+            }
+            boolean isLocal = here != null && Files.exists(directory) && Files.isSameFile(here, directory);
+            HostFiles remote = session.files();
+            return new ConfigurationSearch(isLocal ? HostFiles.local().orElse(remote) : remote, directory)
+                    .find(server.settings(), site.listed());
+        } catch (IOException e) {
+            throw SourceFailure.ofSource(e);
+        } catch (UncheckedIOException e) {
+            throw SourceFailure.ofSource(requireNonNull(e.getCause()));
+        }
     }
 
-    private Mono<TdeSummary> encryption(ServerSession session, Site found) {
-        return Mono.using(
-                () -> keys(session, found),
-                keys -> keys.look().then(Mono.fromSupplier(keys::summary)),
-                OnlineKeys::close);
+    private TdeSummary encryption(ServerSession session, Site found) {
+        try (OnlineKeys keys = keys(session, found)) {
+            awaitDone(keys.look());
+            return keys.summary();
+        }
     }
 
-    private Mono<BackupResult.Reading> reading(ServerSession session, Site found) {
-        return ReadingChoice.of(session, found.dataDirectory(), online.reading(), online.maxRateKiB(), parts.files());
+    private BackupResult.Reading reading(ServerSession session, Site found) {
+        return await(
+                ReadingChoice.of(session, found.dataDirectory(), online.reading(), online.maxRateKiB(), parts.files()));
     }
 
     /**
@@ -210,24 +217,38 @@ public final class OnlineBackup {
      *     the error of a repository. A failed or cancelled backup has no manifest; {@code repair} removes its packs, unless the
      *     next backup continues with them. The server ends its side too
      */
-    public Mono<BackupResult> run(Function<OnlineServer, Mono<Void>> admit) {
-        return Mono.defer(() -> {
-                    Instant began = parts.clock().instant();
-                    return Mono.usingWhen(
-                            server,
-                            session -> admit.apply(requireArchiving(session.server()))
-                                    .then(locate(session))
-                                    .flatMap(found -> backUp(session, found, began)),
-                            ServerSession::close);
-                })
-                .onErrorResume(EarlierLost.class, lost -> {
-                    parts.events().report(Event.of(BackupEvent.PARENT_LOST).with("why", SystemWords.of(lost)));
-                    return new OnlineBackup(parts.forFull(), site, server, online).run(admit);
-                });
+    public BackupResult run(Consumer<OnlineServer> admit) {
+        try {
+            return attempt(admit);
+        } catch (EarlierLost lost) {
+            parts.events().report(Event.of(BackupEvent.PARENT_LOST).with("why", SystemWords.of(lost)));
+            return new OnlineBackup(parts.forFull(), site, server, online).run(admit);
+        }
     }
 
-    private Mono<Site> locate(ServerSession session) {
-        return Mono.fromCallable(() -> site.apply(session.server())).subscribeOn(parts.files());
+    private BackupResult attempt(Consumer<OnlineServer> admit) {
+        Instant began = parts.clock().instant();
+        ServerSession session = await(server);
+        try {
+            admit.accept(requireArchiving(session.server()));
+            Site found = site.apply(session.server());
+            BackupResult.Reading way = reading(session, found);
+            try (CurrentBackup backup = new CurrentBackup(session, found, way, configuration(session, found))) {
+                return backup.run.whileAnnounced(() -> backup.run(began));
+            }
+        } catch (IOException e) {
+            throw SourceFailure.ofSpill(e);
+        } finally {
+            close(session);
+        }
+    }
+
+    private static void close(ServerSession session) {
+        try {
+            awaitCleanUp(TO_CLOSE, session.close());
+        } catch (DeadlinePassed silent) {
+            // The server ends its side when the connection is gone.
+        }
     }
 
     private static OnlineServer requireArchiving(OnlineServer server) {
@@ -237,15 +258,6 @@ public final class OnlineBackup {
                     "set archive_mode and archive_command (`tidemark check` says how) and restart the server");
         });
         return server;
-    }
-
-    private Mono<BackupResult> backUp(ServerSession session, Site found, Instant began) {
-        return reading(session, found)
-                .zipWhen(reading -> configuration(session, found))
-                .flatMap(both -> Mono.usingWhen(
-                        Mono.fromCallable(() -> new CurrentBackup(session, found, both.getT1(), both.getT2())),
-                        backup -> backup.run(began),
-                        parts::closeOnFiles));
     }
 
     private OnlineKeys keys(ServerSession session, Site site) {
@@ -298,31 +310,34 @@ public final class OnlineBackup {
                     keys.verification());
         }
 
-        Mono<BackupResult> run(Instant began) {
+        BackupResult run(Instant began) {
             // A primary writes a checkpoint for the backup, so no WAL before its present position is needed. A
             // standby uses its last checkpoint, which may be old.
             if (server.origin() == BackupOrigin.PRIMARY) {
                 run.needFrom(WalSegmentName.of(server.timeline(), server.position(), server.segmentSize()));
             }
             ServerTimeline timeline = new ServerTimeline(session, node, parts.settings(), parts.clock(), parts.cpu());
-            return run.whileAnnounced(timeline.requireCurrent(run.targets(), online.timeline())
-                    .then(Mono.defer(() -> timeline.putHistory(run.targets())))
-                    .then(Mono.defer(() -> keys.before(run.targets())))
-                    .then(Mono.defer(session::now))
-                    .flatMap(startTime -> run.store(
-                                    server.currentCluster(),
-                                    pieces.pieces()
-                                            .concatWith(Flux.defer(() -> lastWal.pieces(reading, run)))
-                                            .concatWith(Flux.defer(() ->
-                                                    configuration.pieces(server.shape(), startTime, run.slots()))))
-                            .then(Mono.defer(keys::after))
-                            .thenMany(keys.goneMaps())
-                            .doOnNext(map -> reading.torn().forget(map))
-                            .then(Mono.defer(session::now))
-                            .map(stopTime -> check(startTime, stopTime)))
-                    .flatMap(check -> walArrived(check.header())
-                            .then(Mono.defer(() -> run.publish(check, warnings(), summaries.report(way), began))))
-                    .doOnNext(result -> pieces.requireFoundHereToo()));
+            awaitDone(timeline.requireCurrent(run.targets(), online.timeline()));
+            awaitDone(timeline.putHistory(run.targets()));
+            awaitDone(keys.before(run.targets()));
+
+            Instant startTime = await(session.now());
+            awaitDone(run.store(server.currentCluster(), allPieces(startTime)));
+            awaitDone(keys.after());
+            awaitEach(keys.goneMaps(), map -> reading.torn().forget(map));
+            OnlineFinalCheck check = check(startTime, await(session.now()));
+
+            awaitWal(check.header());
+            BackupResult result = await(run.publish(check, warnings(), summaries.report(way), began));
+            pieces.requireFoundHereToo();
+            return result;
+        }
+
+        private Flux<Piece> allPieces(Instant startTime) {
+            return Flux.concat(
+                    pieces.pieces(),
+                    Flux.defer(() -> lastWal.pieces(reading, run)),
+                    Flux.defer(() -> configuration.pieces(server.shape(), startTime, run.slots())));
         }
 
         private OnlineFinalCheck check(Instant startTime, Instant stopTime) {
@@ -337,11 +352,11 @@ public final class OnlineBackup {
         /**
          * Waits for the WAL between the backup's start and stop. Leaves out optional repositories that do not get it in time.
          */
-        private Mono<Void> walArrived(Header header) {
+        private void awaitWal(Header header) {
             WalSegmentName first = reading.wal().first();
             WalSegmentName own = header.ownWal();
             if (first.equals(own)) {
-                return Mono.empty();
+                return;
             }
             WalArrival.Span span =
                     own == null ? reading.wal() : new WalArrival.Span(first, own.previous(server.segmentSize()));
@@ -353,21 +368,21 @@ public final class OnlineBackup {
                     parts.cpu(),
                     parts.events());
             TargetSet targets = run.targets();
-            return arrival.await(targets.remaining(), span, session::archiver, run.keepIntent())
-                    .doOnNext(late -> late.forEach(target ->
-                            targets.drop(target, new DeadlinePassed("the backup's WAL did not arrive in time"))))
-                    .then(Mono.defer(this::requireOwnWal))
-                    .then(targets.require(new SoundRecords(header, span)::requireIn))
-                    .then(Mono.defer(this::judgeTornPages));
+            awaitOptional(arrival.await(targets.remaining(), span, session::archiver, run.keepIntent()))
+                    .ifPresent(late -> late.forEach(target ->
+                            targets.drop(target, new DeadlinePassed("the backup's WAL did not arrive in time"))));
+            requireOwnWal();
+            awaitDone(targets.require(new SoundRecords(header, span)::requireIn));
+            judgeTornPages();
         }
 
         /**
          * Checks that the WAL in the repositories was written by this server. That cannot be checked for a standby, which
          * writes no record when a backup ends.
          */
-        private Mono<Void> requireOwnWal() {
+        private void requireOwnWal() {
             if (server.origin() == BackupOrigin.STANDBY) {
-                return Mono.empty();
+                return;
             }
             WalOwnership own = new WalOwnership(
                     server.system(),
@@ -375,17 +390,17 @@ public final class OnlineBackup {
                     reading.wal().last(),
                     reading.begun().start(),
                     reading.ended().stop());
-            return run.targets().require(own::requireIn);
+            awaitDone(run.targets().require(own::requireIn));
         }
 
         /**
          * Finds out which pages were read while the server was writing them. Reads the WAL only if there are such pages,
          * because a long backup has much of it.
          */
-        private Mono<Void> judgeTornPages() {
+        private void judgeTornPages() {
             TornPages torn = reading.torn();
             if (torn.isEmpty()) {
-                return Mono.empty();
+                return;
             }
             WalOfBackup wal = new WalOfBackup(
                     server.system(),
@@ -393,10 +408,10 @@ public final class OnlineBackup {
                     reading.wal(),
                     reading.ended().stop(),
                     0);
-            return wal.read(run.targets().remaining(), torn::replay, torn::isUndecided, run.keepIntent())
-                    .filter(isRead -> isRead)
-                    .doOnNext(isRead -> torn.walEnded())
-                    .then();
+            if (awaitOptional(wal.read(run.targets().remaining(), torn::replay, torn::isUndecided, run.keepIntent()))
+                    .orElse(false)) {
+                torn.walEnded();
+            }
         }
 
         private List<String> warnings() {

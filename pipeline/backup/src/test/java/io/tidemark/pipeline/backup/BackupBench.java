@@ -138,7 +138,7 @@ public final class BackupBench implements AutoCloseable {
     }
 
     public BackupResult run() {
-        return backup().run(cluster.root()).blockOptional().orElseThrow();
+        return backup().run(cluster.root());
     }
 
     /** Returns a backup of a served cluster into all shelves made so far. */

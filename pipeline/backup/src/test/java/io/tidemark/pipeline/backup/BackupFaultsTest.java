@@ -18,6 +18,7 @@ import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -38,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -87,7 +89,7 @@ final class BackupFaultsTest {
             FaultyStore failing = FaultyStore.of(memory, Fault.put().from(n).fails(DOWN));
             Shelf shelf = new Shelf("local", failing, Schedulers.immediate());
             DirectoryBackup backup = bench.backupTo(shelf, Requirement.REQUIRED);
-            assertThatThrownBy(() -> backup.run(bench.cluster.root()).block())
+            assertThatThrownBy(() -> backup.run(bench.cluster.root()))
                     .as("put %d of %d fails", n, puts)
                     .isInstanceOf(StoreUnavailable.class);
             assertThat(shelf.manifests()).as("after put %d", n).isEmpty();
@@ -209,8 +211,10 @@ final class BackupFaultsTest {
                         () -> midway.complete(null)),
                 Requirement.REQUIRED);
 
-        StepVerifier.create(bench.backup().run(bench.cluster.root()).takeUntilOther(Mono.fromFuture(midway)))
+        StepVerifier.create(Await.sequential(() -> bench.backup().run(bench.cluster.root()))
+                        .takeUntilOther(Mono.fromFuture(midway)))
                 .verifyComplete();
+        Await.settle(Duration.ofMinutes(1));
 
         try (Stream<Path> left = Files.list(bench.scratch(""))) {
             assertThat(left.map(path -> path.getFileName().toString())).containsExactly("data");
@@ -228,7 +232,7 @@ final class BackupFaultsTest {
                     "local", new MeddlingStore(new MemoryStore(), when, () -> meddle(change)), Schedulers.immediate());
             DirectoryBackup backup = bench.backupTo(shelf, Requirement.REQUIRED);
 
-            assertThatThrownBy(() -> backup.run(bench.cluster.root()).block())
+            assertThatThrownBy(() -> backup.run(bench.cluster.root()))
                     .as("%s at %s", change, when)
                     .isInstanceOf(RefusedForSafety.class);
             assertThat(shelf.manifests()).isEmpty();
@@ -323,9 +327,7 @@ final class BackupFaultsTest {
 
     private int putsOfAWholeBackup() {
         Shelf shelf = new Shelf("count", new MemoryStore(), Schedulers.immediate());
-        assertThat(bench.backupTo(shelf, Requirement.REQUIRED)
-                        .run(bench.cluster.root())
-                        .block())
+        assertThat(bench.backupTo(shelf, Requirement.REQUIRED).run(bench.cluster.root()))
                 .isNotNull();
         int puts = shelf.names().size();
         shelf.close();

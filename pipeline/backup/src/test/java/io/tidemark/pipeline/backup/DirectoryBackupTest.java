@@ -338,8 +338,7 @@ final class DirectoryBackupTest {
     void plan_readsNothingAndWritesNothing() {
         Shelf shelf = bench.shelf();
 
-        BackupPlan plan =
-                bench.backup().plan(bench.cluster.root()).blockOptional().orElseThrow();
+        BackupPlan plan = bench.backup().plan(bench.cluster.root());
         BackupResult result = bench.run();
 
         assertThat(plan.files()).isEqualTo(result.footer().files());

@@ -505,8 +505,7 @@ final class EncryptedDirectoryTest {
     void plan_saysWhichPrincipalKeysAreNeeded() throws IOException {
         basic();
 
-        BackupPlan plan =
-                bench.backup().plan(bench.cluster.root()).blockOptional().orElseThrow();
+        BackupPlan plan = bench.backup().plan(bench.cluster.root());
 
         assertThat(plan.encryption().principals().get("5_keys").key()).isEqualTo("basic-default-2");
         assertThat(shelf.names()).isEmpty();

@@ -528,13 +528,13 @@ final class EncryptedServerTest {
 
     @Test
     void plan_saysWhichPrincipalKeysAreNeeded() {
-        OnlineBackup.Plan plan = bench.online(served).plan().blockOptional().orElseThrow();
+        OnlineBackup.Plan plan = bench.online(served).plan();
 
         assertThat(plan.encryption().principals().get("wal_keys").key()).isEqualTo("basic-server-2");
     }
 
     private BackupResult run() {
-        return bench.online(served).run(system -> Mono.empty()).blockOptional().orElseThrow();
+        return bench.online(served).run(system -> {});
     }
 
     private void repairRing() {

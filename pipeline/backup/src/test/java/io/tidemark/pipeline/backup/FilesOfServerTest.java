@@ -84,7 +84,7 @@ final class FilesOfServerTest {
     }
 
     private BackupResult run() {
-        return bench.online(served).run(system -> Mono.empty()).blockOptional().orElseThrow();
+        return bench.online(served).run(system -> {});
     }
 
     @Test

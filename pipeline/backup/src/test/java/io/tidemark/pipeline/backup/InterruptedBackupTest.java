@@ -63,8 +63,6 @@ final class InterruptedBackupTest {
         Shelf whole = failingAtPack();
         long needed = bench.backupTo(whole, Requirement.REQUIRED)
                 .run(bench.cluster.root())
-                .blockOptional()
-                .orElseThrow()
                 .storedBytes();
         bench.close();
         bench = new BackupBench(bench.scratch("second"));

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredLink;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
@@ -88,7 +89,7 @@ final class OnlineBackupTest {
     }
 
     private BackupResult run() {
-        return bench.online(served).run(system -> Mono.empty()).blockOptional().orElseThrow();
+        return bench.online(served).run(system -> {});
     }
 
     @ParameterizedTest
@@ -159,9 +160,8 @@ final class OnlineBackupTest {
 
     @Test
     void withoutItsWal_isNotPublishedAndSaysWhatTheArchiverSays() {
-        assertThatThrownBy(() -> bench.online(served, advancing(Duration.ofSeconds(20)))
-                        .run(system -> Mono.empty())
-                        .block())
+        assertThatThrownBy(() ->
+                        bench.online(served, advancing(Duration.ofSeconds(20))).run(system -> {}))
                 .isInstanceOf(DeadlinePassed.class)
                 .hasMessageContaining("000000010000000000000011 did not arrive in repository \"local\"")
                 .hasMessageContaining("archiving of 000000010000000000000011 fails");
@@ -173,9 +173,7 @@ final class OnlineBackupTest {
     void walThatIsStillEncryptedByPgTde_countsAsArrived() {
         bench.archiveWalAsFound(shelf);
 
-        assertThat(bench.online(served, advancing(Duration.ofSeconds(20)))
-                        .run(system -> Mono.empty())
-                        .block())
+        assertThat(bench.online(served, advancing(Duration.ofSeconds(20))).run(system -> {}))
                 .isNotNull();
 
         assertThat(shelf.manifests()).hasSize(1);
@@ -190,10 +188,8 @@ final class OnlineBackupTest {
             }
         };
 
-        BackupResult result = bench.online(served, advancing(Duration.ofSeconds(6)))
-                .run(system -> Mono.empty())
-                .blockOptional()
-                .orElseThrow();
+        BackupResult result =
+                bench.online(served, advancing(Duration.ofSeconds(6))).run(system -> {});
 
         assertThat(asked).hasPositiveValue();
         assertThat(shelf.manifests()).hasSize(1);
@@ -205,10 +201,8 @@ final class OnlineBackupTest {
         Shelf far = bench.shelf("far", new MemoryStore(), Requirement.OPTIONAL);
         bench.archiveWal(shelf);
 
-        BackupResult result = bench.online(served, advancing(Duration.ofSeconds(40)))
-                .run(system -> Mono.empty())
-                .blockOptional()
-                .orElseThrow();
+        BackupResult result =
+                bench.online(served, advancing(Duration.ofSeconds(40))).run(system -> {});
 
         assertThat(result.repositories()).containsExactly("local");
         assertThat(result.dropped()).containsKey("far");
@@ -292,9 +286,8 @@ final class OnlineBackupTest {
     void ofAPromotedServer_putsItsHistoryFile() {
         served.timeline = TimelineId.of(2);
 
-        assertThatThrownBy(() -> bench.online(served, advancing(Duration.ofSeconds(40)))
-                        .run(system -> Mono.empty())
-                        .block())
+        assertThatThrownBy(() ->
+                        bench.online(served, advancing(Duration.ofSeconds(40))).run(system -> {}))
                 .isInstanceOf(DeadlinePassed.class);
         assertThat(shelf.names()).contains(Shelf.SYSTEM + "/wal/00000002.history");
     }
@@ -484,13 +477,14 @@ final class OnlineBackupTest {
         // packed.
         long most = 4 * bench.settings.packBytes() + (5L + bench.settings.chunksInFlight()) * (1 << 20);
 
-        StepVerifier.create(bench.online(served).run(system -> Mono.empty()))
+        StepVerifier.create(Await.sequential(() -> bench.online(served).run(system -> {})))
                 .thenAwait(Duration.ofSeconds(2))
                 .then(() -> assertThat(sent).hasPositiveValue())
                 .thenCancel()
                 .verify();
         // The bench must not end its threads while the repositories are told.
         withdrawn.asMono().block(PATIENCE);
+        Await.settle(PATIENCE);
 
         assertThat(sent).as("bytes asked of the server").hasValueLessThan(most);
     }
@@ -506,12 +500,13 @@ final class OnlineBackupTest {
                 })
                 .concatWith(Flux.never());
 
-        StepVerifier.create(bench.online(served).run(system -> Mono.empty()))
+        StepVerifier.create(Await.sequential(() -> bench.online(served).run(system -> {})))
                 .then(() -> sentAll.asMono().block(PATIENCE))
                 .thenCancel()
                 .verify();
         // The repositories are told after the cancellation, on threads that the bench ends.
         withdrawn.asMono().block(PATIENCE);
+        Await.settle(PATIENCE);
 
         assertThat(shelf.manifests()).isEmpty();
         assertThat(served.closed).isEqualTo(1);
@@ -519,7 +514,7 @@ final class OnlineBackupTest {
 
     @Test
     void plan_ofAServer_writesNothing() {
-        OnlineBackup.Plan plan = bench.online(served).plan().blockOptional().orElseThrow();
+        OnlineBackup.Plan plan = bench.online(served).plan();
 
         assertThat(plan.databaseBytes()).isEqualTo(12_345_678);
         assertThat(shelf.names()).isEmpty();

@@ -90,7 +90,7 @@ final class RealClusterTest {
     void directoryBackup_decryptsEverything() throws IOException {
         stopped();
 
-        BackupResult result = bench.backup().run(data).blockOptional().orElseThrow();
+        BackupResult result = bench.backup().run(data);
 
         assertThat(result.header().stop().lsn())
                 .as("read from WAL that is encrypted")
@@ -106,10 +106,7 @@ final class RealClusterTest {
     void onlineBackup_whileTheDefaultKeyIsRotated_decryptsEverything() {
         assertThat(bench.wal(shelf, START).block()).isNotNull();
 
-        BackupResult result = bench.online(new Streaming())
-                .run(system -> Mono.empty())
-                .blockOptional()
-                .orElseThrow();
+        BackupResult result = bench.online(new Streaming()).run(system -> {});
 
         assertThat(result.encryption().captures()).hasSize(2);
         assertThat(result.encryption().principals().get("5_keys").key()).isEqualTo("fxcluster-default-2");

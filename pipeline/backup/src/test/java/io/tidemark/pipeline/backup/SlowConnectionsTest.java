@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.backup;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.backup.request.BackupResult;
@@ -16,7 +15,6 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -42,8 +40,7 @@ final class SlowConnectionsTest {
             Rounds store = new Rounds(uploads);
             Shelf shelf = bench.shelf("slow", store, Requirement.REQUIRED);
 
-            BackupResult result =
-                    requireNonNull(bench.backup().run(bench.cluster.root()).block(Duration.ofMinutes(1)));
+            BackupResult result = bench.backup().run(bench.cluster.root());
 
             assertThat(store.rounds).isEqualTo(Rounds.SLOW_PACKS / uploads);
             assertThat(store.most).as("packs in memory").hasValue(uploads);

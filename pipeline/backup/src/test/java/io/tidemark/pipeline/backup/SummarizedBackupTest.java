@@ -44,7 +44,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -334,10 +333,7 @@ final class SummarizedBackupTest {
 
     private BackupResult run() {
         Clock clock = Clock.fixed(BackupBench.NOW.plus(Duration.ofHours(backups++)), ZoneOffset.UTC);
-        return bench.online(served, clock)
-                .run(system -> Mono.empty())
-                .blockOptional(Duration.ofMinutes(2))
-                .orElseThrow();
+        return bench.online(served, clock).run(system -> {});
     }
 
     private static BackupResult.Summaries summaries(BackupResult result) {

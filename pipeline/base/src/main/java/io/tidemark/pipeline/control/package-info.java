@@ -1,6 +1,6 @@
 /**
  * Lets decisions be plain statements while Reactor moves the data. {@link io.tidemark.pipeline.control.Await} waits for a publisher,
- * and runs sequential code for a reactive caller. {@link io.tidemark.pipeline.control.CleanUps} waits for a cancelled one.
+ * and runs sequential code for a reactive caller.
  */
 @NullMarked
 package io.tidemark.pipeline.control;

@@ -9,7 +9,6 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.pipeline.control.Await.within;
-import static io.tidemark.pipeline.control.CleanUps.awaitWithCleanUps;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -159,40 +158,6 @@ final class AwaitTest {
                 .next()
                 .map(one -> Thread.currentThread().isInterrupted()));
         assertThat(interrupted).isFalse();
-    }
-
-    @Test
-    void awaitWithCleanUps_cancelled_goesOnAfterTheCleanUpOfTheFlow() throws InterruptedException {
-        List<String> steps = new CopyOnWriteArrayList<>();
-        CountDownLatch waiting = new CountDownLatch(1);
-        Mono<String> flow = cleanedUpBy(Mono.delay(SHORT)
-                        .doOnNext(tick -> steps.add("cleaned up"))
-                        .then())
-                .doOnSubscribe(subscription -> waiting.countDown());
-        Disposable running = sequential(() -> {
-                    try {
-                        return awaitWithCleanUps(LONG, flow);
-                    } finally {
-                        steps.add("cancelled");
-                    }
-                })
-                .subscribe();
-        waiting.await();
-
-        running.dispose();
-        Await.settle(LONG);
-
-        assertThat(steps).containsExactly("cleaned up", "cancelled");
-    }
-
-    @Test
-    void awaitWithCleanUps_whoseCleanUpHangs_staysCancelled() {
-        assertThat(within(SHORT, () -> awaitWithCleanUps(SHORT, cleanedUpBy(Mono.never())), () -> "cancelled"))
-                .isEqualTo("cancelled");
-    }
-
-    private static Mono<String> cleanedUpBy(Mono<Void> cleanUp) {
-        return Mono.usingWhen(Mono.just(1), one -> Mono.never(), one -> CleanUps.awaited(cleanUp));
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.engine.operation;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.CleanUps.awaitWithCleanUps;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
@@ -67,9 +65,6 @@ public final class BackupOperation {
     private static final String UNCLAIMED = "";
 
     private static final Duration MARK_PATIENCE = Duration.ofSeconds(30);
-
-    /** How long a cancelled backup may take to tell the repositories that it has ended. The process waits no longer for its clean-up. */
-    private static final Duration TO_WITHDRAW = Duration.ofSeconds(2);
 
     private final CommandContext context;
     private final ClusterSettings cluster;
@@ -155,12 +150,12 @@ public final class BackupOperation {
 
     /** Returns what a backup of the running server would contain, and checks that it may be taken. */
     public OnlineBackup.Plan plan(OnlineBackup.Request request) {
-        return await(online(request, Progress.silent(), UNCLAIMED).plan());
+        return online(request, Progress.silent(), UNCLAIMED).plan();
     }
 
     public Finished run(OnlineBackup.Request request, Progress progress) {
-        return finished(alone(
-                id -> online(request, progress, id).run(server -> admitted(server.system(), server.postgres()))));
+        return finished(alone(id ->
+                online(request, progress, id).run(server -> awaitDone(admitted(server.system(), server.postgres())))));
     }
 
     /** Fails if a repository holds only objects of other clusters: two clusters must not share a directory there. */
@@ -174,12 +169,12 @@ public final class BackupOperation {
      * Makes sure that no other process of this user on this host backs the cluster up meanwhile. The repositories tell other
      * hosts.
      */
-    private BackupResult alone(Function<String, Mono<BackupResult>> work) {
+    private BackupResult alone(Function<String, BackupResult> work) {
         String uuid = opened.get(0).marker().cluster();
         try (HostLock lock = HostLock.take(
                 context.keys().memoryDirectory(), uuid, context.clock().instant(), this::newId)) {
             opened.forEach(repository -> context.keys().memory(context.events()).forgetCaptures(repository.marker()));
-            return awaitWithCleanUps(TO_WITHDRAW, work.apply(lock.id()));
+            return work.apply(lock.id());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -202,7 +197,7 @@ public final class BackupOperation {
 
     /** Returns what a backup of a stopped server's directory would contain. */
     public BackupPlan plan(Path source) {
-        return await(stopped(source, Progress.silent(), UNCLAIMED).plan(source));
+        return stopped(source, Progress.silent(), UNCLAIMED).plan(source);
     }
 
     /** @param source data directory of a server that is stopped, and stays so until the end */

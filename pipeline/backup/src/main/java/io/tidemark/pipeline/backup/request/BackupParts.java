@@ -125,13 +125,4 @@ public record BackupParts(
                         .with("file", damage.file())
                         .with("why", SystemWords.of(damage.why()))));
     }
-
-    /** Closes something that works with files. */
-    public Mono<Void> closeOnFiles(AutoCloseable work) {
-        return Mono.<Void>fromCallable(() -> {
-                    work.close();
-                    return null;
-                })
-                .subscribeOn(files);
-    }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.run;
 
+import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
@@ -45,9 +47,9 @@ import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.control.CleanUps;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.Busy;
+import io.tidemark.pipeline.failure.DeadlinePassed;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,6 +63,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -79,6 +82,9 @@ import reactor.core.publisher.Mono;
  * <p>The steps follow each other, on changing threads. Closing the run frees everything, at any moment.
  */
 public final class BackupRun implements AutoCloseable {
+
+    /** How long a cancelled backup may take to tell the repositories that it has ended. */
+    private static final Duration TO_WITHDRAW = Duration.ofSeconds(2);
 
     private final BackupParts parts;
     private final BackupSettings settings;
@@ -181,19 +187,34 @@ public final class BackupRun implements AutoCloseable {
     }
 
     /** Does the work. Where it fails or is cancelled, the repositories hear that this backup does not run any more. */
-    public <T> Mono<T> whileAnnounced(Mono<T> work) {
-        Flux<Void> heartbeats = Flux.interval(Intents.HEARTBEAT, parts.cpu())
+    public BackupResult whileAnnounced(Supplier<BackupResult> work) {
+        Disposable heartbeats = Flux.interval(Intents.HEARTBEAT, parts.cpu())
                 .onBackpressureDrop()
-                .transform(inTurn(tick -> intents.heartbeat(), 1));
-        Mono<T> beating =
-                Mono.using(() -> heartbeats.onErrorComplete().subscribe(), timer -> work, Disposable::dispose);
-        Mono<Void> withdrawal = CleanUps.awaited(intents.withdraw());
-        return Mono.usingWhen(
-                Mono.just(intents),
-                kept -> beating,
-                kept -> Mono.empty(),
-                (kept, failure) -> withdrawal,
-                kept -> withdrawal);
+                .transform(inTurn(tick -> intents.heartbeat(), 1))
+                .onErrorComplete()
+                .subscribe();
+        BackupResult result = null;
+        try {
+            result = work.get();
+            return result;
+        } finally {
+            heartbeats.dispose();
+            if (result == null) {
+                withdraw();
+            }
+        }
+    }
+
+    private void withdraw() {
+        if (!Thread.currentThread().isInterrupted()) {
+            awaitDone(intents.withdraw());
+            return;
+        }
+        try {
+            awaitCleanUp(TO_WITHDRAW, intents.withdraw());
+        } catch (DeadlinePassed silent) {
+            // Without heartbeats, the intent ends by itself.
+        }
     }
 
     /**

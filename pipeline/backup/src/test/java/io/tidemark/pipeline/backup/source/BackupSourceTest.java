@@ -242,8 +242,7 @@ final class BackupSourceTest {
     void aDataDirectoryBehindALink_isItself() throws IOException {
         Files.createSymbolicLink(bench.scratch("link"), bench.cluster.root());
 
-        BackupResult result =
-                bench.backup().run(bench.scratch("link")).blockOptional().orElseThrow();
+        BackupResult result = bench.backup().run(bench.scratch("link"));
 
         assertThat(paths(result)).contains("base/5/16432");
     }
@@ -335,8 +334,7 @@ final class BackupSourceTest {
         Files.createDirectory(bench.scratch("nothing"));
 
         for (String name : List.of("nothing", "missing")) {
-            assertThatThrownBy(() -> bench.backup().run(bench.scratch(name)).block())
-                    .isInstanceOf(UsageError.class);
+            assertThatThrownBy(() -> bench.backup().run(bench.scratch(name))).isInstanceOf(UsageError.class);
         }
     }
 
