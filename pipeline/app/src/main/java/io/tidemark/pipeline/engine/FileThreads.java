@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -61,6 +62,7 @@ public final class FileThreads implements Scheduler {
                     }
                 };
         pool.allowCoreThreadTimeOut(true);
+        pool.setRejectedExecutionHandler((task, disposed) -> runLate(task));
         delayed = (ThreadPoolExecutor) Executors.newCachedThreadPool(daemons(name + "-deadline"));
         timer = Executors.newSingleThreadScheduledExecutor(daemons(name + "-timer"));
         calls = Schedulers.fromExecutor(this::execute, /* trampoline= */ true);
@@ -72,13 +74,21 @@ public final class FileThreads implements Scheduler {
         return task -> new Await.PoolThread(task, name + "-" + count.incrementAndGet());
     }
 
+    /** After the disposal, a task that still runs may begin the clean-up of its flow. Its own thread then does that. */
+    private static void runLate(Runnable task) {
+        if (!(Thread.currentThread() instanceof Await.PoolThread)) {
+            throw new RejectedExecutionException("the threads for files have ended");
+        }
+        task.run();
+    }
+
     private void execute(Runnable task) {
         pool.execute(task);
         watch();
     }
 
     private void watch() {
-        if (!pool.getQueue().isEmpty() && !watched.getAndSet(true)) {
+        if (!pool.isShutdown() && !pool.getQueue().isEmpty() && !watched.getAndSet(true)) {
             Future<?> soon = timer.schedule(this::makeRoom, HANGS.toMillis(), TimeUnit.MILLISECONDS);
             if (soon.isCancelled()) {
                 watched.set(false);

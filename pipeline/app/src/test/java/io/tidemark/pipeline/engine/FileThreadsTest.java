@@ -113,6 +113,21 @@ final class FileThreadsTest {
         assertThat(ran).isFalse();
     }
 
+    /** A cancelled flow may reach its clean-up only while the process ends. */
+    @Test
+    void cleanUpThatARunningTaskBegins_stillRunsAfterTheDisposal() {
+        AtomicBoolean cleanedUp = new AtomicBoolean();
+        running.add(hanging()
+                .doOnNext(ended -> files.schedule(() -> cleanedUp.set(true)))
+                .subscribe());
+        files.dispose();
+
+        released.countDown();
+
+        files.disposeGracefully().block(LONG);
+        assertThat(cleanedUp).isTrue();
+    }
+
     @Test
     void disposeGracefully_waitsForRunningTasks() {
         AtomicBoolean ended = new AtomicBoolean();
