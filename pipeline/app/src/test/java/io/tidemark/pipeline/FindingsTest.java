@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FindingsTest {
-    /** The commands see these only with a live server, a key server or a small disk. {@code CheckTest}, {@code FullAtNightTest} and {@code CertificatesProbeTest} have those. */
+    /** The commands see these only with a live server, a key server or a small disk. {@code LiveFindingsTest} continues the table with those. */
     private static final Set<Concern> NEED_MORE = Set.of(
             Concern.ARCHIVER_OFF,
             Concern.SLOT_FILLS_WAL,

@@ -43,12 +43,17 @@ public final class BugReport {
         }
     }
 
+    static List<String> versions() {
+        return List.of(
+                ProductBuild.line(),
+                "java " + System.getProperty("java.runtime.version") + ", " + System.getProperty("os.name") + " "
+                        + System.getProperty("os.version") + " " + System.getProperty("os.arch"));
+    }
+
     private String text() {
         StringWriter text = new StringWriter();
         PrintWriter lines = new PrintWriter(text);
-        lines.println(ProductBuild.line());
-        lines.println("java " + System.getProperty("java.runtime.version") + ", " + System.getProperty("os.name") + " "
-                + System.getProperty("os.version") + " " + System.getProperty("os.arch"));
+        versions().forEach(lines::println);
         lines.println("command: " + String.join(" ", words()));
         lines.println();
         failure.printStackTrace(lines);

@@ -56,7 +56,7 @@ public final class Commands {
         groups.put("Set up", List.of("setup", "init", "config", "completion"));
         groups.put("Archiving, run by PostgreSQL", List.of("archive-push", "archive-get", "receive", "daemon"));
         groups.put("Back up and restore", List.of("backup", "restore", "extract", "patroni", "info", "timeline"));
-        groups.put("Check", List.of("check", "verify", "rehearse", "notify"));
+        groups.put("Check", List.of("check", "verify", "rehearse", "notify", "report"));
         groups.put("Maintain repositories", List.of("expire", "wal", "copy", "repair"));
         groups.put("Manage keys", List.of("keys", "kmip", "tde"));
         return groups;
@@ -84,6 +84,7 @@ public final class Commands {
             case "verify" -> new VerifyCommand();
             case "rehearse" -> new RehearseCommand();
             case "notify" -> new NotifyCommand();
+            case "report" -> new ReportCommand();
             case "expire" -> new ExpireCommand();
             case "wal" -> new WalCommand();
             case "copy" -> new CopyCommand();

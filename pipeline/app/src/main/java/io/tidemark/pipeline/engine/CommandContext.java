@@ -101,6 +101,12 @@ public final class CommandContext {
         return other;
     }
 
+    /** Returns a context for another command that this one runs. The caller closes it. */
+    public CommandContext with(GlobalOptions options, Console console) {
+        return new CommandContext(
+                engine, new Caller(options, console, workingDirectory(), caller.installation()), occasion, log);
+    }
+
     public Engine engine() {
         return engine;
     }

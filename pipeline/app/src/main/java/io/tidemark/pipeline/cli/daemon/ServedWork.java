@@ -19,7 +19,6 @@ import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.event.EventLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -31,6 +30,7 @@ import reactor.core.publisher.Mono;
  */
 final class ServedWork implements DaemonWork {
     private final CommandContext daemon;
+    private final RecentWarnings events;
     private final FileNotes notes;
     private final OtherServices others;
     private final HostMetrics metrics;
@@ -54,7 +54,7 @@ final class ServedWork implements DaemonWork {
     ServedWork(Kind kind, CommandContext daemon, List<String> backup) {
         this.daemon = daemon;
         Engine engine = daemon.engine();
-        EventLog events = daemon.events();
+        this.events = new RecentWarnings(daemon.events(), engine.clock());
         this.notes = new FileNotes(events);
         // The metrics are those of the daemon's own clusters, so these services do not count.
         this.others = new OtherServices(other -> daemon.with(other, Occasion.SERVICE, notes), engine.files());
@@ -95,7 +95,7 @@ final class ServedWork implements DaemonWork {
 
     @Override
     public List<StatusReport> reports() {
-        return List.of(metrics);
+        return List.of(metrics, events);
     }
 
     @Override
