@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,7 +58,7 @@ final class LiveAdviceTest {
             PgTde.addProvider(session, "kms", cluster, kms);
             live.rotate("third", "kms");
             assertThat(check(live).said()).doesNotContain("certificate");
-            renewForThreeDays(cluster, kms);
+            Files.write(cluster.directory().resolve("client-alice.crt"), kms.certificateOfAlice(3));
 
             assertThat(check(live).said())
                     .containsPattern(
@@ -77,7 +76,7 @@ final class LiveAdviceTest {
             assertThat(messages)
                     .singleElement()
                     .asString()
-                    .contains("PROBLEM: the pg_tde client certificate of prod/kms expires", "in 2 days");
+                    .contains("PROBLEM: ", "the pg_tde client certificate of prod/kms expires in 2 days");
 
             // Only the commands follow this clock.
             cluster.withClock(environment.clock());
@@ -93,20 +92,6 @@ final class LiveAdviceTest {
         List<String> words = new ArrayList<>(List.of(options));
         words.add("--set=cluster.prod.connection=" + live.cluster.connection(live.server));
         return live.cluster.product().run("check", words.toArray(String[]::new));
-    }
-
-    private static void renewForThreeDays(Cluster cluster, PyKmip kms) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of(
-                "openssl req -x509 -days 3 -subj /CN=alice -addext extendedKeyUsage=clientAuth".split(" ", -1)));
-        Map.of("-key", "client-alice.key", "-CA", "ca.crt", "-CAkey", "ca.key")
-                .forEach((option, file) ->
-                        words.addAll(List.of(option, kms.pki().file(file).toString())));
-        Process openssl = new ProcessBuilder(words)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        byte[] renewed = openssl.getInputStream().readAllBytes();
-        assertThat(openssl.waitFor()).isZero();
-        Files.write(cluster.directory().resolve("client-alice.crt"), renewed);
     }
 
     private static String metrics(int port) {

@@ -57,10 +57,10 @@ public record HealthProbe(
                 .orElse(null);
         List<Finding> all = Health.of(new Observation(
                 Observation.Observer.CHECK, cluster, clock.instant(), seen.getT1(), seen.getT2(), commits, List.of()));
+        // If the server has answered, the probe of its archive_mode says more.
+        boolean isAsked = seen.getT1().archiver() != null;
         all.stream()
-                .filter(one -> !one.text().isEmpty()
-                        && one.concern() != Concern.ARCHIVER_OFF
-                        && one.concern() != Concern.SLOT_FILLS_WAL)
+                .filter(one -> !one.text().isEmpty() && !(isAsked && one.concern() == Concern.ARCHIVER_OFF))
                 .forEach(report::add);
         if (repositories.size() > 1
                 && all.stream()

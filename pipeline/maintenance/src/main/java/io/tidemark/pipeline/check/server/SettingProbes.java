@@ -94,11 +94,12 @@ public final class SettingProbes {
     static Finding archiveMode(String name, ServerState server) {
         String mode = server.setting(name).orElse("");
         if (server.pendingRestart().contains(name)) {
-            return Finding.failed(
+            Finding pending = Finding.failed(
                     name,
                     FailureKind.USAGE,
                     "it was changed and is still " + mode + " until a restart",
                     "restart the server");
+            return mode.equals("off") ? pending.about(Concern.ARCHIVER_OFF, "") : pending;
         }
         return switch (mode) {
             case "on" -> Finding.ok(name, server.isStandby() ? "on: this standby archives once it is promoted" : "on");
