@@ -178,7 +178,7 @@ final class TenClustersTest {
 
     @Test
     void storeThatNeverAnswersForOneCluster_delaysNoOther_andIsReported() throws Exception {
-        Programs.Running daemon = product.start("daemon");
+        Programs.Running daemon = cluster.watch(product.start("daemon"));
         while (!status().get("running").getAsBoolean()) {
             assertThat(daemon.endsWithin(Duration.ofMillis(100)))
                     .as("the daemon")

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -52,6 +53,7 @@ public final class Cluster implements AutoCloseable {
     private final List<String> repositories;
     private final Map<String, String> buckets = new LinkedHashMap<>();
     private final List<PostgresServer> servers = new ArrayList<>();
+    private final List<Programs.Running> services = new CopyOnWriteArrayList<>();
     private int major;
     private Programs programs;
     private Product product;
@@ -230,8 +232,16 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts a command in a Java process of its own, which the test may watch or kill. */
     public Programs.Running start(String verb, String... arguments) {
-        return product.with(programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : environment.realJava()))
+        Programs.Running started = product.with(
+                        programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : environment.realJava()))
                 .start(verb, arguments);
+        return List.of("daemon", "receive").contains(verb) ? watch(started) : started;
+    }
+
+    /** Makes {@link #close} look for warnings in the log of a service or a receiver. */
+    public Programs.Running watch(Programs.Running service) {
+        services.add(service);
+        return service;
     }
 
     /** Lets servers and commands follow a clock, which begins at the real time. Call this before the first server is made. */
@@ -729,6 +739,9 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // What they say while their servers are taken away does not count.
+        services.forEach(service -> warnings.read("service", service.errors()));
+        services.clear();
         servers.forEach(PostgresServer::close);
         killDaemons();
         killProcesses(List.of("receive"));

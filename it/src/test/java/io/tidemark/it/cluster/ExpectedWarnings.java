@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads from {@code expected-warnings.txt} which warnings and errors a scenario causes on purpose. */
 final class ExpectedWarnings {
@@ -32,17 +32,12 @@ final class ExpectedWarnings {
         }
     }
 
-    /** Returns the texts of which a line must have one. The empty text fits every line. */
+    /** Returns the texts of which a line must have one. A text that begins with {@code @} stands for those of that group. */
     static List<String> of(String scenario, String file) {
-        List<String> texts = new ArrayList<>();
-        for (String line : file.lines().toList()) {
-            String[] parts = line.split(": ", 2);
-            if (!line.startsWith("#")
-                    && parts.length == 2
-                    && List.of(scenario, "*").contains(parts[0])) {
-                texts.addAll(parts[1].equals("*") ? List.of("") : List.of(parts[1].split(" \\| ", -1)));
-            }
-        }
-        return texts;
+        return file.lines()
+                .filter(line -> line.startsWith(scenario + ": "))
+                .flatMap(line -> Stream.of(line.substring(scenario.length() + 2).split(" \\| ")))
+                .flatMap(text -> text.startsWith("@") ? of(text, file).stream() : Stream.of(text))
+                .toList();
     }
 }

@@ -38,11 +38,11 @@ final class WarningsTest {
     }
 
     @Test
-    void scenario_expectsWhatItsOwnLinesAndThoseOfAllName() {
-        String file = "# One: no\n*: slow\nOne: TM-ARC-004 | is: away\nTwo: *\n";
+    void scenario_expectsWhatItsLinesAndTheirGroupsName() {
+        String file = "# One: no\n@busy: slow\nOne: @busy | TM-ARC-004 | is: away\n";
 
         assertThat(ExpectedWarnings.scenario()).isEqualTo("WarningsTest");
         assertThat(ExpectedWarnings.of("One", file)).containsExactly("slow", "TM-ARC-004", "is: away");
-        assertThat(ExpectedWarnings.of("Two", file)).containsExactly("slow", "");
+        assertThat(ExpectedWarnings.of("Two", file)).isEmpty();
     }
 }

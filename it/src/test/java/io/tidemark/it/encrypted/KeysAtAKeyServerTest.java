@@ -31,7 +31,8 @@ final class KeysAtAKeyServerTest {
             cluster.killDaemons();
             Path socket = cluster.directory().resolve("state/daemon.socket");
             Files.deleteIfExists(socket);
-            cluster.start("daemon");
+            // The service would also ask for the key once a minute, to notice an outage.
+            cluster.start("daemon", "--background");
             Cluster.await(live.server, () -> Files.exists(socket), "the daemon listens");
             long before = kms.requests("Get");
 

@@ -63,9 +63,9 @@ final class AdoptionTest {
                     .containsSubsequence(written.lines().toList());
             assertThat(onNewHost(0, "info", "--settings", "--json")).contains("a \\\\ comment\\n\\tFROM pg_roles");
 
-            Programs.Running service = cluster.product()
+            Programs.Running service = cluster.watch(cluster.product()
                     .withConfiguration(etc.resolve("tidemark.yaml"))
-                    .start("daemon", "--set=daemon.metrics=off");
+                    .start("daemon", "--set=daemon.metrics=off"));
             try (Connection session = server.connect()) {
                 Cluster.await(
                         session,

@@ -98,7 +98,7 @@ final class TwoClustersTest {
                 "--set=daemon.metrics=off",
                 "--set=cluster.main.backup.schedule=* * * * *",
                 "--set=backup.checkpoint=fast");
-        Programs.Running service = product().start("daemon");
+        Programs.Running service = host.watch(product().start("daemon"));
         start(second);
         addTheSecond();
         for (Site site : List.of(first, second)) {

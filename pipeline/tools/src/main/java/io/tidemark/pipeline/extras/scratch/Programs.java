@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs programs as the account of a scratch directory, and returns their output. The output goes to files, because a server
@@ -148,6 +149,7 @@ public final class Programs {
         private final Path out;
         private final Path err;
         private final Instant begin;
+        private volatile @Nullable Outcome ended;
 
         private Running(Process process, List<String> command, Path out, Path err, Instant begin) {
             this.process = process;
@@ -186,6 +188,12 @@ public final class Programs {
             return result();
         }
 
+        /** Returns the end of what the program has written to its standard error, also while it runs. */
+        public String errors() {
+            Outcome outcome = ended;
+            return outcome == null ? read(err) : outcome.errors();
+        }
+
         /** Kills the program and its child processes, as {@code kill -9} does. */
         public void killNow() {
             kill(process);
@@ -194,6 +202,7 @@ public final class Programs {
         private Outcome result() {
             Outcome outcome = new Outcome(
                     command, process.exitValue(), read(out), read(err), Duration.between(begin, clock.instant()));
+            ended = outcome;
             try {
                 Files.delete(out);
                 Files.delete(err);
