@@ -101,7 +101,8 @@ if [ -n "$mostly_native" ]; then
 fi
 for caller in sun.security.provider.SHA2::implCompress sun.security.provider.DigestBase::implCompressMultiBlock \
     com.sun.crypto.provider.GHASH::update com.sun.crypto.provider.CounterMode::crypt \
-    com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt com.sun.crypto.provider.AESCrypt::encryptBlock; do
+    com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt com.sun.crypto.provider.AESCrypt::encryptBlock \
+    com.sun.crypto.provider.CipherBlockChaining::decrypt com.sun.crypto.provider.CipherBlockChaining::encrypt; do
     options="$options -XX:CompileCommand=CompileThresholdScaling,$caller,$scale"
 done
 # With the classes for newer releases, zstd-jni generates 31 stubs at each start, which no class-data archive can hold.
