@@ -124,9 +124,10 @@ public final class FileThreads implements Scheduler {
         if (delay <= 0) {
             return calls.schedule(task);
         }
-        Disposable.Swap state = Disposables.swap();
-        state.update(TimedWorker.cancelling(timer.schedule(() -> state.update(deadlines.schedule(task)), delay, unit)));
-        return state;
+        // The delay may be over before this method returns, so the two steps must not replace each other.
+        Disposable.Swap running = Disposables.swap();
+        Future<?> waiting = timer.schedule(() -> running.update(deadlines.schedule(task)), delay, unit);
+        return Disposables.composite(TimedWorker.cancelling(waiting), running);
     }
 
     @Override

@@ -103,6 +103,18 @@ final class FileThreadsTest {
         worker.dispose();
     }
 
+    /** On a busy machine, a delay can be over before the call that has asked for it returns. */
+    @Test
+    void delays_thatAreOverAtOnce_allEnd() {
+        int delays = 20_000;
+
+        assertThat(Flux.range(0, delays)
+                        .flatMap(i -> Mono.delay(Duration.ofNanos(1), files), 4)
+                        .count()
+                        .block(LONG))
+                .isEqualTo(delays);
+    }
+
     @Test
     void delayed_whenDisposed_doesNotRun() {
         AtomicBoolean ran = new AtomicBoolean();

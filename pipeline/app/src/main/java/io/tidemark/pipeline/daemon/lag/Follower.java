@@ -69,7 +69,10 @@ final class Follower implements Disposable {
             wanted = List.copyOf(parts);
             parts.clear();
         }
-        running.update(copying.apply(wanted)
+        // This copy may end and begin the next one before subscribe returns. It must not cancel that one.
+        Disposable.Swap own = Disposables.swap();
+        running.update(own);
+        own.update(copying.apply(wanted)
                 .subscribeOn(files)
                 .subscribe(this::tellLeftOut, why -> failed(wanted, why), this::done));
     }
