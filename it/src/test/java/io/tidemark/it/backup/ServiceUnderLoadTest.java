@@ -2,7 +2,7 @@ package io.tidemark.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.ChildServer;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;

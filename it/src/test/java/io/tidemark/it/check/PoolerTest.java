@@ -2,7 +2,7 @@ package io.tidemark.it.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.ChildServer;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.DebianProgram;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;

@@ -1,5 +1,6 @@
 package io.tidemark.it.child;
 
+import io.tidemark.pipeline.extras.servers.SearchPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class BuiltProgram {
             String name, String packaged, String file, Function<Path, List<String>> command) {
         KeptDirectory directory = new KeptDirectory(packaged);
         try {
-            return CondaProgram.onPath(name)
+            return SearchPath.find(name)
                     .or(() -> Optional.of(directory
                             .made(home -> Files.isExecutable(home.resolve(file)), place -> {
                                 List<String> words = command.apply(place);

@@ -1,13 +1,11 @@
 package io.tidemark.it.child;
 
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.extras.servers.SearchPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -33,7 +31,7 @@ public final class CondaProgram {
      * @throws TestAbortedException if the program cannot be installed; the message says what is missing
      */
     public Path file() {
-        return onPath(name).orElseGet(() -> {
+        return SearchPath.find(name).orElseGet(() -> {
             KeptDirectory directory = new KeptDirectory(packaged);
             return directory
                     .made(home -> Files.isExecutable(home.resolve(name)), place -> fetch(directory, place))
@@ -41,19 +39,11 @@ public final class CondaProgram {
         });
     }
 
-    /** Returns the program of this name on the PATH. */
-    public static Optional<Path> onPath(String name) {
-        return Stream.of(System.getenv("PATH").split(Pattern.quote(":")))
-                .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable)
-                .findFirst();
-    }
-
     /** Keeps only the program. The environment, with all dependencies and downloads, takes several times as much space. */
     private void fetch(KeptDirectory directory, Path place) {
         Path environment = place.resolve("environment");
         Path program = environment.resolve("bin").resolve(name);
-        if (!CondaEnvironment.make(directory, environment, environment.resolve("packages"), packaged)
+        if (!directory.installer().withMicromamba(environment, environment.resolve("packages"), packaged)
                 || !Files.isExecutable(program)) {
             System.out.println(directory.lastLog());
             throw new TestAbortedException("needs " + name + ", or micromamba, which fetches " + packaged);

@@ -1,5 +1,6 @@
 package io.tidemark.it.child;
 
+import io.tidemark.pipeline.extras.servers.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public final class DebianProgram {
 
     /** Returns the program. Skips the test if it cannot be had. */
     public Path file() {
-        return CondaProgram.onPath(name).orElseGet(() -> {
+        return SearchPath.find(name).orElseGet(() -> {
             KeptDirectory directory = new KeptDirectory(name + "-of-" + release());
             return directory
                     .made(home -> Files.isExecutable(home.resolve(name)), place -> fetch(directory, place))

@@ -1,6 +1,7 @@
 package io.tidemark.it.child;
 
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.extras.servers.PackageInstaller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -89,6 +90,11 @@ final class KeptDirectory {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns an installer whose commands run as those of {@link #runs}. */
+    PackageInstaller installer() {
+        return new PackageInstaller(command -> runs(command.toArray(String[]::new)));
     }
 
     /** Returns the output of the commands. */

@@ -2,8 +2,8 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.CondaProgram;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.extras.servers.SearchPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteOrder;
@@ -44,7 +44,7 @@ public final class TestClock {
 
     private static void compile(Path source, Path library) throws IOException {
         Path compiler =
-                CondaProgram.onPath("cc").orElseThrow(() -> new TestAbortedException("needs cc, a compiler for C"));
+                SearchPath.find("cc").orElseThrow(() -> new TestAbortedException("needs cc, a compiler for C"));
         Process process = new ProcessBuilder(
                         compiler.toString(), "-shared", "-fPIC", "-O1", "-o", library.toString(), source.toString())
                 .redirectErrorStream(true)

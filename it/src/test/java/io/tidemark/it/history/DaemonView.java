@@ -1,6 +1,6 @@
 package io.tidemark.it.history;
 
-import io.tidemark.it.child.ChildServer;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.cluster.Cluster;
 import java.io.IOException;
 import java.io.InputStream;

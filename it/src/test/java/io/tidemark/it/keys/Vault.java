@@ -1,6 +1,6 @@
 package io.tidemark.it.keys;
 
-import io.tidemark.it.child.ChildServer;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.kmip.testing.Pki;
 import java.io.IOException;

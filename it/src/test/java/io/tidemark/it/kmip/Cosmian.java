@@ -1,8 +1,8 @@
 package io.tidemark.it.kmip;
 
-import io.tidemark.it.child.ChildServer;
-import io.tidemark.it.child.CondaProgram;
 import io.tidemark.kmip.testing.Pki;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
+import io.tidemark.pipeline.extras.servers.SearchPath;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +39,7 @@ public final class Cosmian extends KmsProcess {
     }
 
     private static Optional<Path> program() {
-        return CondaProgram.onPath("cosmian_kms");
+        return SearchPath.find("cosmian_kms");
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.tidemark.it.kmip;
 
-import io.tidemark.it.child.ChildServer;
 import io.tidemark.kmip.testing.Pki;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A key server in its own process. It can be killed, and started again with the same keys. It ends when the test's process
@@ -45,9 +47,12 @@ public abstract class KmsProcess implements KmsServer {
         process.kill();
     }
 
-    /** Closes the server's standard input, as if the test's process had ended. */
-    final void orphan() {
-        process.orphan();
+    /** Closes the server's standard input, as if the test's process had ended, and waits until the server has ended. */
+    final void orphan() throws IOException, InterruptedException {
+        process.process().getOutputStream().close();
+        if (!process.process().waitFor(1, TimeUnit.MINUTES)) {
+            throw new AssertionError("does not end with its starter: " + name() + "\n" + lastLog());
+        }
     }
 
     @Override

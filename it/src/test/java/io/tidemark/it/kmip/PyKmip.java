@@ -1,16 +1,16 @@
 package io.tidemark.it.kmip;
 
-import io.tidemark.it.child.ChildServer;
 import io.tidemark.it.child.VirtualEnvironment;
 import io.tidemark.kmip.testing.Pki;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
+import io.tidemark.pipeline.extras.servers.PyKmipProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -18,8 +18,17 @@ import org.opentest4j.TestAbortedException;
  * in a virtual environment when a test first needs it.
  */
 public final class PyKmip extends KmsProcess {
-    private static final VirtualEnvironment PROGRAM =
-            new VirtualEnvironment("pykmip", "kmip", "pykmip==0.11.0", "SQLAlchemy<2", "cryptography<43");
+    public static final VirtualEnvironment PROGRAM =
+            new VirtualEnvironment("pykmip", "kmip", PyKmipProcess.PACKAGES.toArray(String[]::new));
+
+    /** Runs the script in its first argument with a clock that is ahead by some seconds. */
+    private static final String WITH_CLOCK_AHEAD = """
+            import runpy, sys, time
+            now = time.time
+            time.time = lambda: now() + %d
+            sys.argv.pop(0)
+            runpy.run_path(sys.argv[0], run_name="__main__")
+            """;
 
     /**
      * The settings of a server.
@@ -54,7 +63,7 @@ public final class PyKmip extends KmsProcess {
     /** Does what the manual advises for a server that was started with the RSA certificate. */
     public void restartWithEcCertificate() throws IOException {
         kill();
-        Path settings = log.resolveSibling("server.conf");
+        Path settings = log.resolveSibling(PyKmipProcess.SETTINGS);
         Files.writeString(settings, Files.readString(settings).replaceAll("/server\\.(crt|key)", "/server-ec.$1"));
         start();
     }
@@ -77,55 +86,22 @@ public final class PyKmip extends KmsProcess {
     }
 
     public static PyKmip startedIn(Path directory, Setup setup) {
-        Path interpreter = PROGRAM.interpreter();
+        List<String> python = new ArrayList<>(List.of(PROGRAM.interpreter().toString()));
+        if (!setup.clockAhead.isZero()) {
+            python.addAll(List.of("-c", WITH_CLOCK_AHEAD.formatted(setup.clockAhead.toSeconds())));
+        }
         int port = ChildServer.freePort();
         Pki pki;
         try {
             pki = Pki.in(Files.createDirectory(directory.resolve("pki")));
-            Files.createDirectory(directory.resolve("policy"));
-            Files.writeString(
-                    directory.resolve("server.conf"),
-                    configuration(setup, directory, pki, port),
-                    StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Path script = Path.of(System.getProperty("tidemark.root"), "it/src/test/resources/kmip/serve.py");
-        ChildServer process = new ChildServer(
-                List.of(
-                        interpreter.toString(),
-                        script.toString(),
-                        "--config_path=" + directory.resolve("server.conf"),
-                        "--log_path=/dev/null"),
-                Map.of("CLOCK_AHEAD_SECONDS", Long.toString(setup.clockAhead.toSeconds())),
-                List.of(port),
-                directory.resolve("pykmip.log"));
-        PyKmip server = new PyKmip(pki, port, process, directory.resolve("pykmip.log"));
+        PyKmipProcess.ServerFiles files = new PyKmipProcess.ServerFiles(
+                pki.file(setup.certificate), pki.file(setup.key), pki.file("ca.crt"), setup.database);
+        PyKmip server = new PyKmip(pki, port, PyKmipProcess.of(python, directory, port, files), directory.resolve(PyKmipProcess.LOG));
         server.start();
         return server;
-    }
-
-    private static String configuration(Setup setup, Path directory, Pki pki, int port) {
-        return """
-                [server]
-                hostname=%s
-                port=%d
-                certificate_path=%s
-                key_path=%s
-                ca_path=%s
-                auth_suite=TLS1.2
-                policy_path=%s
-                enable_tls_client_auth=True
-                logging_level=INFO
-                database_path=%s
-                """.formatted(
-                        HOST,
-                        port,
-                        pki.file(setup.certificate),
-                        pki.file(setup.key),
-                        pki.file("ca.crt"),
-                        directory.resolve("policy"),
-                        setup.database);
     }
 
     @Override

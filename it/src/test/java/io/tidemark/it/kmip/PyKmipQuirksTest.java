@@ -32,6 +32,7 @@ import io.tidemark.kmip.message.operation.Revoke;
 import io.tidemark.kmip.ttlv.Structure;
 import io.tidemark.kmip.ttlv.Tag;
 import io.tidemark.kmip.ttlv.TtlvItem;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -167,7 +168,7 @@ final class PyKmipQuirksTest extends KmsFixture {
     }
 
     @Test
-    void server_endsWithTheTestsProcess(@TempDir Path directory) {
+    void server_endsWithTheTestsProcess(@TempDir Path directory) throws IOException, InterruptedException {
         PyKmip another = PyKmip.startedIn(directory);
 
         another.orphan();

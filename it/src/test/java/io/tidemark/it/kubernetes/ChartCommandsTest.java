@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.tidemark.it.child.ChildServer;
+import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kubernetes.PodRunner.Pod;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.sinks.testing.cloud.LoopbackCertificate;
 import io.tidemark.sinks.testing.cloud.ScriptedGcs;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;
@@ -254,10 +255,10 @@ final class ChartCommandsTest {
     /** Stops all threads of the receiver's process, which is the last one that was started, and lets them go on again. */
     private void probeWhileItHangs(Pod receiver) throws Exception {
         assertThat(isAlive(receiver)).isTrue();
-        running.get(running.size() - 1).signal("STOP");
+        Signals.sendToAll("STOP", running.get(running.size() - 1).process());
         age(receiver);
         assertThat(isAlive(receiver)).as("while the receiver hangs").isFalse();
-        running.get(running.size() - 1).signal("CONT");
+        Signals.sendToAll("CONT", running.get(running.size() - 1).process());
         requireNewSignOfLife(receiver);
     }
 

@@ -1,7 +1,8 @@
 package io.tidemark.it.s3;
 
-import io.tidemark.it.child.ChildServer;
 import io.tidemark.it.child.CondaProgram;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
+import io.tidemark.pipeline.extras.servers.MinioProcess;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /** A MinIO server, as a process if the program can be installed, otherwise in a container. */
 public final class Minio implements S3Server, AutoCloseable {
-    private static final CondaProgram PROGRAM = new CondaProgram("minio", "minio-server=2025.01.20.14.49.07");
+    public static final CondaProgram PROGRAM = new CondaProgram(MinioProcess.PROGRAM, MinioProcess.PACKAGE);
     /** MinIO has removed its images from Docker Hub. */
     private static final DockerImageName IMAGE =
             DockerImageName.parse("quay.io/minio/minio:RELEASE.2025-09-07T16-13-09Z");
@@ -57,17 +58,7 @@ public final class Minio implements S3Server, AutoCloseable {
             return inContainer();
         }
         int port = ChildServer.freePort();
-        ChildServer process = new ChildServer(
-                List.of(
-                        program.toString(),
-                        "server",
-                        "--quiet",
-                        "--address",
-                        "127.0.0.1:" + port,
-                        directory.resolve("data").toString()),
-                ENVIRONMENT,
-                List.of(port),
-                directory.resolve("minio.log"));
+        ChildServer process = MinioProcess.of(List.of(program.toString()), directory, port, OWNER.accessKey(), OWNER.secretKey());
         process.start();
         return new Minio(URI.create("http://127.0.0.1:" + port), process::kill);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import io.tidemark.it.child.ChildServer;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.child.Signals;

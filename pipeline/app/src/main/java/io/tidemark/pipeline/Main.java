@@ -169,6 +169,7 @@ public final class Main {
         running.dispose();
         console.erase();
         console.err().println("tidemark: interrupted" + verb.whatIsLeft());
+        Await.settle(verb.timeToCleanUp());
         context.settle();
         say(contract.interrupted());
         Runtime.getRuntime().halt(contract.interrupted());

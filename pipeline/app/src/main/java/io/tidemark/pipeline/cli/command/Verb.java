@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.command;
 
 import io.tidemark.pipeline.engine.CommandContext;
+import java.time.Duration;
 
 /**
  * One command. To add a command:
@@ -23,6 +24,11 @@ public interface Verb {
      * error. An interrupt cancels the command, and leaves nothing half done behind.
      */
     ExitCode run(CommandContext context);
+
+    /** Returns how much longer than other commands this one may clean up after an interrupt, before the process ends. */
+    default Duration timeToCleanUp() {
+        return Duration.ZERO;
+    }
 
     /** Returns what a user who interrupts the command has to know, printed after the word "interrupted": what is left behind, and how to go on. */
     default String whatIsLeft() {

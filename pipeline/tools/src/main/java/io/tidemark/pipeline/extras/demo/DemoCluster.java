@@ -2,147 +2,142 @@ package io.tidemark.pipeline.extras.demo;
 
 import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
 
-import io.tidemark.pipeline.extras.scratch.Account;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.host.Installation;
+import io.tidemark.pipeline.host.ShellWord;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the demo works with, in one scratch directory: PostgreSQL's and Tidemark's programs, a data directory, a
- * repository and the keys. {@link #close} stops the servers and removes the directory. A shutdown hook does the same if the
- * demo is interrupted.
+ * Everything that a demo works with, in one scratch directory: PostgreSQL's and Tidemark's programs, data directories, the configuration
+ * and the keys. {@link #close} stops the servers and removes the directory.
  */
 final class DemoCluster implements AutoCloseable {
-    /** Finds the line of the recovery sheet that must be copied into the configuration. */
-    private static final Pattern ROOT = Pattern.compile("\\broot: ([0-9a-f]{32})\\b");
+    /** The data directory of the cluster that comes back. */
+    static final String RESTORED = "restored";
+
+    private static final String KEY_FILE = "box.key";
 
     private final ScratchDirectory scratch;
     private final Programs programs;
     private final Product product;
+    private final DemoConfiguration configuration;
     private final Demo.Leftovers leftovers;
     private final String password;
     private final SecureRandom random;
-    private final Thread hook = new Thread(this::cleanUp, "demo-strike");
 
+    private Path postgres;
     private @Nullable PostgresServer server;
-    private String clusterSettings = "";
-    private String providers = "";
-    private boolean isCleanedUp; // guarded by this, because the hook runs on a thread of its own
 
-    private DemoCluster(
-            ScratchDirectory scratch,
-            Programs programs,
-            Product product,
-            Demo.Leftovers leftovers,
-            SecureRandom random) {
+    private DemoCluster(ScratchDirectory scratch, Programs programs, Product product, Demo.Leftovers leftovers, SecureRandom random) {
         this.scratch = scratch;
         this.programs = programs;
         this.product = product;
+        this.configuration = new DemoConfiguration(scratch);
         this.leftovers = leftovers;
         this.random = random;
         this.password = token();
+        this.postgres = scratch.root().resolve("postgresql");
     }
 
     static DemoCluster set(Installation installation, Demo.Leftovers leftovers, Clock clock, SecureRandom random) {
         ScratchDirectory scratch = ScratchDirectory.create("tidemark-demo-");
-        Programs programs = Programs.in(scratch, clock);
-        Path configuration = scratch.root().resolve("tidemark.yaml");
-        Product product = Product.forAccountOf(installation, scratch, programs, configuration);
-        DemoCluster cluster = new DemoCluster(scratch, programs, product, leftovers, random);
-        Runtime.getRuntime().addShutdownHook(cluster.hook);
-        return cluster;
+        try {
+            // The variable keeps the demo's commands away from a daemon of the user's own.
+            Programs programs = Programs.in(scratch, clock).with(Map.of("TIDEMARK_KEYS__MEMORY", scratch.given("state").toString()));
+            Product product = Product.forAccountOf(installation, scratch, programs, scratch.root().resolve(DemoConfiguration.FILE));
+            Stream.of("log", "safe", "work").forEach(scratch::given);
+            return new DemoCluster(scratch, programs, product, leftovers, random);
+        } catch (RuntimeException e) {
+            scratch.close();
+            throw e;
+        }
     }
 
     Path directory() {
         return scratch.root();
     }
 
+    ScratchDirectory scratch() {
+        return scratch;
+    }
+
     SecureRandom random() {
         return random;
     }
 
-    /** Makes a directory that belongs to the account that runs the servers. */
-    Path given(String name) {
-        return scratch.given(name);
-    }
-
-    /** Makes a file that only the servers' account can read. */
-    Path givenFile(String name, byte[] content) {
-        return scratch.givenFile(name, content);
-    }
-
-    /** Makes a script that the servers' account can run. */
-    Path program(String name, String script) {
-        Path file = scratch.readableFile(name, script.getBytes(StandardCharsets.UTF_8));
-        try {
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
-        } catch (IOException e) {
-            throw new PostgresFailed("cannot make " + file + " a program", e);
-        }
-        return file;
-    }
-
-    Account account() {
-        return scratch.account();
+    Programs programs() {
+        return programs;
     }
 
     Product product() {
         return product;
     }
 
-    /** Unpacks PostgreSQL's programs and returns their size in bytes. */
-    long unpack(PostgresArchive archive) {
-        Path directory = scratch.readable("postgresql");
-        archive.unpackInto(directory);
-        scratch.given("log");
-        scratch.given("repository");
-        return ScratchDirectory.sizeBytes(directory);
+    DemoConfiguration configuration() {
+        return configuration;
     }
 
-    PostgresServer newServer() {
-        return serverOn("data");
+    /** Unpacks the PostgreSQL that comes with Tidemark, and makes a cluster with it. */
+    void initialize(PostgresArchive archive) {
+        archive.unpackInto(scratch.readable("postgresql"));
+        initialize(postgres);
     }
 
-    private PostgresServer serverOn(String data) {
-        Path root = scratch.root();
-        PostgresServer made = new PostgresServer(
-                programs,
-                root.resolve("postgresql"),
-                root.resolve(data),
-                root.resolve("log/" + data + ".log"),
-                password);
+    /**
+     * Makes a cluster that archives by Tidemark, and does not start it.
+     *
+     * @param installation the directory above PostgreSQL's {@code bin}
+     */
+    void initialize(Path installation) {
+        postgres = installation;
+        PostgresServer made = newServer("data");
+        made.initialize(scratch.givenFile("password", password.getBytes(StandardCharsets.UTF_8)), List.of());
+        scratch.givenFile("pgpass", PostgresServer.passwordLine(password).getBytes(StandardCharsets.UTF_8));
+        made.configure(Map.of(
+                "archive_mode", "on",
+                "archive_command", product.archiveCommand(),
+                // A restored server has only the settings of this file.
+                "listen_addresses", "127.0.0.1",
+                "unix_socket_directories", "",
+                "shared_buffers", "32MB"));
+        configuration.cluster("data-directory", made.dataDirectory().toString());
+        configuration.cluster("rehearse", fill("{ pg-bin: %s/bin, directory: %s/work }", postgres, directory()));
+    }
+
+    /** Makes an empty data directory, whose server is the demo's from now on. The one before it is stopped. */
+    PostgresServer newServer(String name) {
+        if (server != null) {
+            server.stopWithItsCommands();
+        }
+        PostgresServer made = serverOn(scratch.given(name));
         server = made;
         return made;
     }
 
-    void initialize(PostgresServer made) {
-        scratch.given("data");
-        Path passwordFile = scratch.givenFile("password", password.getBytes(StandardCharsets.UTF_8));
-        made.initialize(passwordFile, List.of());
-        made.configure(Map.of(
-                "archive_mode", "on",
-                "archive_command", product.archiveCommand(),
-                "wal_compression", "off",
-                "shared_buffers", "64MB",
-                "max_wal_size", "1GB"));
+    /** Returns a server that the caller has to stop. */
+    PostgresServer serverOn(Path data) {
+        return new PostgresServer(programs, postgres, data, directory().resolve("log/" + data.getFileName() + ".log"), password);
     }
 
     PostgresServer server() {
@@ -152,155 +147,136 @@ final class DemoCluster implements AutoCloseable {
         return server;
     }
 
-    /** Makes the key file, the recovery key pair, and a configuration that names both. */
-    void makeKeys() {
-        byte[] key = new byte[32];
-        random.nextBytes(key);
-        scratch.givenFile("box.key", key);
-        scratch.given("safe");
-        scratch.givenFile("pgpass", PostgresServer.passwordLine(password).getBytes(StandardCharsets.UTF_8));
-        writeConfiguration();
-        mustSucceed(
-                "keys",
-                "recovery-key",
-                "--out",
-                scratch.root().resolve("safe/recovery").toString());
+    /** Returns for example {@code PostgreSQL 17.11}. */
+    String version() {
+        return server().version().replaceFirst("^postgres \\(PostgreSQL\\) (\\S+).*", "PostgreSQL $1");
     }
 
-    /** Makes the repository and returns what init printed. */
-    String init() {
-        String said = mustSucceed("init");
-        Matcher root = ROOT.matcher(said);
-        if (!root.find()) {
-            throw new PostgresFailed("init printed no root: line, but\n" + said);
-        }
-        clusterSettings += "    root: " + root.group(1) + "\n";
-        writeConfiguration();
-        return said;
+    /** Configures a directory as the repository, with its key in a file. */
+    void useDirectory() {
+        byte[] key = new byte[32];
+        random.nextBytes(key);
+        configuration.repository("local", "{ directory: " + scratch.given("repository") + " }");
+        configuration.provider("box", "{ file: " + scratch.givenFile(KEY_FILE, key) + " }");
+        configuration.repositoryKey("{ provider: box }");
+    }
+
+    /** Makes the recovery key and the repository, and shows the commands. */
+    void init(DemoOutput output, String... options) {
+        show(output, "keys", "recovery-key", "--out", directory().relativize(configuration.recoveryKey()).toString());
+        configuration.root(show(output, "init", options));
     }
 
     /** Starts the server and writes into the configuration how to connect to it. */
     void start() {
         server().start();
-        clusterSettings +=
-                "    connection: " + server().connection(scratch.root().resolve("pgpass")) + "\n";
-        writeConfiguration();
+        configuration.cluster("connection", connection());
     }
 
-    /** Adds a key provider, which reads its keys from a file, to the configuration. */
-    void addProvider(String name, Path file) {
-        providers += "    " + name + ": { file: " + file + " }\n";
-        writeConfiguration();
+    /** Returns a connection string for libpq. */
+    String connection() {
+        return server().connection(directory().resolve("pgpass"));
     }
 
-    private void writeConfiguration() {
-        String yaml = fill("""
-                cluster:
-                  harbour:
-                    data-directory: %1$s/data
-                %2$srepository:
-                  local: { directory: %1$s/repository }
-                keys:
-                  provider:
-                    box: { file: %1$s/box.key }
-                %3$s  recipients:
-                    - { provider: box }
-                    - { recovery: %1$s/safe/recovery.pub }
-                """, scratch.root(), clusterSettings, providers);
-        scratch.readableFile("tidemark.yaml", yaml.getBytes(StandardCharsets.UTF_8));
+    /** Prints a command, runs it as {@link #mustSucceed} does, and returns what it printed. */
+    String show(DemoOutput output, String verb, String... arguments) {
+        output.command("tidemark " + verb, List.of(arguments));
+        return mustSucceed(verb, arguments);
     }
 
-    /** Runs a command that must succeed, and returns what it printed. */
+    /** Runs a command that must succeed in the scratch directory, and returns what it printed. */
     String mustSucceed(String verb, String... arguments) {
-        Programs.Outcome outcome = product.run(verb, arguments);
+        return said("tidemark " + verb, product.run(verb, arguments));
+    }
+
+    /** Returns what a program has printed, and fails unless it has succeeded. */
+    static String said(String program, Programs.Outcome outcome) {
         if (!outcome.succeeded()) {
-            throw new PostgresFailed(
-                    "tidemark " + verb + " ended with exit code " + outcome.exit() + "\n" + outcome.said());
+            throw new PostgresFailed(program + " ended with exit code " + outcome.exit() + "\n" + outcome.said());
         }
         return outcome.said();
     }
 
-    long repositoryBytes() {
-        return ScratchDirectory.sizeBytes(scratch.root().resolve("repository"));
+    /** Runs statements in a session of the demo's server, and returns their result. */
+    <T> T ask(Function<HarbourData, T> question) {
+        return HarbourData.ask(server(), question);
     }
 
-    Path restoredDirectory() {
-        return scratch.root().resolve("restored");
+    /** Runs statements in a session of the demo's server. */
+    void write(Consumer<HarbourData> work) {
+        var unused = ask(data -> {
+            work.accept(data);
+            return data;
+        });
     }
 
-    /** Restores to the restore point, and returns what the command printed. */
-    String restore(String restorePoint, String... options) {
-        scratch.given("restored");
-        List<String> arguments = new ArrayList<>(
-                List.of("--to", restoredDirectory().toString(), "--name", restorePoint, "--action", "promote"));
-        arguments.addAll(List.of(options));
-        return mustSucceed("restore", arguments.toArray(String[]::new));
+    /** Stops the server as a crash would, and deletes its data directory, the key file and what Tidemark remembers. */
+    void loseHost() {
+        Path data = server().dataDirectory();
+        newServer(RESTORED);
+        Stream.of(data, directory().resolve(KEY_FILE), directory().resolve("state")).forEach(ScratchDirectory::delete);
+        scratch.given("state");
     }
 
-    void startRestored() {
-        serverOn("restored").start();
+    /** Restores the lost cluster as the new primary, starts it, and shows the command. */
+    void takeOver(DemoOutput output, List<String> options) {
+        List<String> arguments = new ArrayList<>(List.of("--to", RESTORED, "--take-over", "--yes", "--port", Integer.toString(server().choosePort())));
+        arguments.addAll(options);
+        output.quote(show(output, "restore", arguments.toArray(String[]::new)), "recovered ");
     }
 
-    /** Returns the line of {@code postgresql.auto.conf} that tells the restored server how to get its WAL. */
-    String restoreCommand() {
-        Path settings = restoredDirectory().resolve("postgresql.auto.conf");
-        try {
-            return Files.readAllLines(settings).stream()
-                    .filter(line -> line.startsWith("restore_command"))
-                    .findFirst()
-                    .orElseThrow(() -> new PostgresFailed("no restore_command in " + settings));
-        } catch (IOException e) {
-            throw new PostgresFailed("cannot read " + settings, e);
+    boolean isKept() {
+        return leftovers == Demo.Leftovers.KEEP;
+    }
+
+    /** Says where the files are and how to look at the repository, if the user asked to keep them. */
+    void tellWhatIsKept(DemoOutput output) {
+        if (isKept()) {
+            output.title(fill("Kept in %s: %s, repository/, restored/, log/. Look with", directory(), DemoConfiguration.FILE));
+            output.say(scratch.account().command(List.of(product.launcher().toString(), "info", "--config", product.configuration().toString()))
+                    .stream().map(ShellWord::of).collect(Collectors.joining(" ")));
         }
     }
 
-    /** Returns where the files are, if the user asked to keep them. */
-    Optional<String> leftovers() {
-        if (leftovers == Demo.Leftovers.REMOVE) {
-            return Optional.empty();
-        }
-        return Optional.of(fill(
-                "Kept in %1$s: configuration tidemark.yaml, repository/, restored/, log/. Look with%n    %2$s info --config %1$s/tidemark.yaml%n",
-                scratch.root(),
-                String.join(" ", account().command(List.of(product.launcher().toString())))));
-    }
-
-    private String token() {
+    /** Returns a new random secret in hexadecimal digits. */
+    String token() {
         byte[] bytes = new byte[16];
         random.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
 
+    /** Cleans up on a thread of its own, because this one may be interrupted at any moment, and stopping a server waits for it. */
     @Override
     public void close() {
-        cleanUp();
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            return; // The JVM is shutting down already, and the hook has cleaned up.
+            CompletableFuture.runAsync(this::cleanUp, work -> new Thread(work, "demo-clean-up").start()).join();
+        } catch (CompletionException e) {
+            throw new PostgresFailed("cannot clean up " + directory(), e.getCause());
         }
     }
 
-    private synchronized void cleanUp() {
-        if (isCleanedUp) {
-            return;
-        }
-        isCleanedUp = true;
-        boolean interrupted =
-                Thread.interrupted(); // The demo's thread is interrupted to stop the demo. The flag is cleared here,
-        // because cleaning up waits for processes.
+    private void cleanUp() {
         try {
-            if (server != null) {
-                server.close();
-            }
+            dataDirectories().forEach(data -> serverOn(data).stopWithItsCommands());
         } finally {
             programs.killAll();
-            if (leftovers == Demo.Leftovers.REMOVE) {
+            if (!isKept()) {
                 scratch.close();
             }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
+    }
+
+    /** Also finds the scratch server of an {@code extract} that had no time to stop it. */
+    private List<Path> dataDirectories() {
+        List<Path> all = new ArrayList<>();
+        if (server != null) {
+            all.add(server.dataDirectory());
+        }
+        try (Stream<Path> files = Files.find(directory().resolve("work"), 3, (file, attributes) -> file.endsWith("PG_VERSION"))) {
+            files.forEach(file -> all.add(file.resolveSibling(".").normalize()));
+        } catch (IOException | UncheckedIOException changing) {
+            // The server that is known must be stopped nevertheless.
+        }
+        return all;
     }
 }

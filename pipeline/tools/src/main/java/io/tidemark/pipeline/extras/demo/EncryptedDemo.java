@@ -1,20 +1,11 @@
 package io.tidemark.pipeline.extras.demo;
 
-import static io.tidemark.pipeline.extras.demo.DemoOutput.count;
 import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
-import static io.tidemark.pipeline.extras.demo.DemoOutput.mebibytes;
-import static io.tidemark.pipeline.extras.demo.DemoOutput.seconds;
 
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.time.Instant;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The demo for a cluster whose tables and WAL pg_tde encrypts. The cluster is archived, backed up, destroyed together with its
@@ -23,156 +14,84 @@ import java.util.function.Consumer;
  */
 final class EncryptedDemo {
     private static final String RESTORE_POINT = "before-the-fire";
+    private static final String OLD_RING = "principal-keys.ring";
+    private static final String OLD_KEY = "harbour-2026";
+    private static final String NEW_KEY = "harbour-2027";
     private static final int SHIPS = 2_000;
-    private static final int CALLS_BEFORE = 10_000;
-    private static final int CALLS_AFTER = 10_000;
+    private static final int CALLS_BEFORE = 5_000;
+    private static final int CALLS_AFTER = 1_000;
 
-    private final EncryptedDemoFiles files;
     private final DemoCluster cluster;
     private final DemoOutput output;
-    private List<TableState> before = List.of();
 
     EncryptedDemo(DemoCluster cluster, DemoOutput output) {
         this.cluster = cluster;
         this.output = output;
-        this.files = new EncryptedDemoFiles(cluster);
     }
 
     void perform(PostgresArchive archive) {
-        output.title(
-                "Tidemark demo: a cluster that pg_tde encrypts is archived, backed up, destroyed with its key, and brought back.");
-        output.say(
-                "No server with pg_tde comes with this build. The demo encrypts the files of a PostgreSQL 17 as pg_tde 2.2");
-        output.say(
-                "does, key by key and page by page, and reads them back in the same way; everything between is Tidemark.");
-        makeCluster(archive);
-        encryptFiles();
-        backUp();
-        archiveWal();
-        deleteDataAndKeys();
-        restore();
-        compareTables();
-    }
-
-    private void makeCluster(PostgresArchive archive) {
+        output.title("Tidemark demo: a cluster in pg_tde's format, in " + cluster.directory());
+        output.say(SimulatedServer.NOTICE);
         output.chapter("A harbour's books, and a repository");
-        cluster.unpack(archive);
-        PostgresServer server = cluster.newServer();
-        cluster.initialize(server);
-        files.collectSegments(server);
-        cluster.makeKeys();
-        output.command("tidemark init");
-        cluster.init();
+        cluster.initialize(archive);
+        EncryptedDemoFiles files = new EncryptedDemoFiles(cluster, new SimulatedPgTde(newRing(OLD_RING, OLD_KEY), OLD_KEY, cluster.random()));
+        cluster.useDirectory();
+        cluster.init(output);
         cluster.start();
-        withData(data -> {
-            data.open();
-            data.registerShips(SHIPS);
-            data.portCalls(CALLS_BEFORE);
-        });
-        output.say(fill("%s ships, %s port calls with their cargo", count(SHIPS), count(CALLS_BEFORE)));
+        cluster.write(data -> data.open(SHIPS, CALLS_BEFORE));
+
+        backUp(files);
+        List<TableState> before = archiveWal(files);
+
+        output.chapter("The fire");
+        cluster.loseHost();
+        ScratchDirectory.delete(cluster.directory().resolve(OLD_RING));
+        cluster.configuration().startFromTheSheet();
+        output.say("The data directory is gone, and so is pg_tde's principal key. The repository and the recovery key are left.");
+
+        restore(files);
+        output.compare(before, cluster.ask(HarbourData::states));
+        output.verdict("Every row is back without the old key.");
+        cluster.tellWhatIsKept(output);
     }
 
-    private void encryptFiles() {
-        output.chapter("As pg_tde leaves them on the disk");
-        withSession(files::findRelations);
-        cluster.server().stop();
-        int encrypted = files.encrypt(output.now());
-        output.say(fill(
-                "%d files of tables and indexes, and all WAL, are encrypted now; the keys that did it:", encrypted));
-        output.command("tidemark tde keys data/pg_tde");
-        output.quote(cluster.mustSucceed("tde", "keys", files.keyFiles().toString()));
+    private Path newRing(String file, String key) {
+        return cluster.scratch().givenFile(file, SimulatedPgTde.newKeyRing(key, cluster.random()));
     }
 
-    private void backUp() {
+    private void backUp(EncryptedDemoFiles files) {
         output.chapter("A base backup: decrypted in memory, checked, compressed, encrypted again");
-        output.command("tidemark backup --from-directory data");
-        output.quote(cluster.mustSucceed(
-                "backup", "--from-directory", cluster.server().dataDirectory().toString()));
-        output.say(fill(
-                "%s of encrypted files, which nothing could compress, became %s",
-                mebibytes(ScratchDirectory.sizeBytes(cluster.server().dataDirectory())),
-                mebibytes(cluster.repositoryBytes())));
+        output.say(fill("%d files of tables and indexes, and all WAL, are encrypted now.", files.encrypt(output.now())));
+        output.quote(cluster.show(output, "tde", "keys", "data/pg_tde"));
+        output.quote(cluster.show(output, "backup", "--from-directory", "data"), "files |pg_tde ");
     }
 
-    private void archiveWal() {
+    /** Returns what the tables have at the restore point. */
+    private List<TableState> archiveWal(EncryptedDemoFiles files) {
         output.chapter("Life goes on, and its WAL is archived as pg_tde writes it");
         files.decrypt();
-        cluster.server().start();
-        withData(data -> {
+        List<TableState> before = cluster.ask(data -> {
             data.portCalls(CALLS_AFTER);
             data.corrections(7);
-            before = data.states();
+            List<TableState> states = data.states();
             data.restorePoint(RESTORE_POINT);
-            data.portCallsWithoutCargo(1_000);
+            data.portCallsWithoutCargo(CALLS_AFTER);
             data.archiveEverything();
+            return states;
         });
-        long stored = cluster.repositoryBytes();
-        output.command("tidemark archive-push %p");
-        int segments = files.pushSegments();
-        output.say(fill(
-                "%d encrypted segments, %s, became %s",
-                segments, mebibytes(segments * (16L << 20)), mebibytes(cluster.repositoryBytes() - stored)));
+        output.say(fill("archive-push has decrypted, checked and stored %d segments.", files.pushSegments()));
+        return before;
     }
 
-    private void deleteDataAndKeys() {
-        output.chapter("The fire");
-        cluster.server().stop();
-        files.deleteDataAndKeys();
-        output.say("the data directory is gone, and so is the key ring with pg_tde's principal key");
-        output.say("what is left: the repository, and the key that decrypts it");
-    }
-
-    private void restore() {
+    private void restore(EncryptedDemoFiles files) {
         output.chapter("The restore, under a new principal key");
-        Instant begin = output.now();
-        String key = files.newPrincipalKey();
-        output.command(
-                "tidemark restore --to restored --name " + RESTORE_POINT + " --action promote --principal-key " + key);
-        output.quote(files.restore(RESTORE_POINT, key));
-        output.say("written in " + seconds(output.since(begin)) + ", encrypted again page by page; its keys now:");
-        output.command("tidemark tde keys restored/pg_tde");
-        output.quote(cluster.mustSucceed("tde", "keys", files.restoredKeyFiles().toString()));
+        Path ring = newRing("new-principal-keys.ring", NEW_KEY);
+        cluster.configuration().provider("ring", "{ file: " + ring + " }");
+        output.quote(cluster.show(output, "restore", "--to", DemoCluster.RESTORED, "--name", RESTORE_POINT, "--principal-key", "ring:" + NEW_KEY), "restored ");
+        output.quote(cluster.show(output, "tde", "keys", "restored/pg_tde"));
         files.requireNothingPlain();
-        output.say("no name of a ship can be read in any file of its tables, nor in the repository");
-    }
-
-    private void compareTables() {
-        output.chapter("The proof");
-        files.readAsPgTde();
-        cluster.startRestored();
-        withData(HarbourData::awaitPromotion);
-        output.say(
-                "PostgreSQL has fetched its WAL by tidemark archive-get, which encrypted it under the new key, and recovered");
-        withData(data -> {
-            List<TableState> after = data.states();
-            for (TableState was : before) {
-                output.say(fill(
-                        "%-10s %9s rows   sha256 %s…   %s",
-                        was.table(),
-                        count(was.rows()),
-                        was.shortDigest(),
-                        after.contains(was) ? "the same" : "NOT the same"));
-            }
-            if (!after.equals(before)) {
-                throw new IntegrityFailed(
-                        "the restored tables are not what they were: " + after + " instead of " + before);
-            }
-        });
-        output.title("");
-        output.title("Every row is back without the old key, the whole story in " + seconds(output.sinceTheBeginning())
-                + ".");
-        cluster.leftovers().ifPresent(output::title);
-    }
-
-    private void withData(Consumer<HarbourData> act) {
-        withSession(session -> act.accept(new HarbourData(session)));
-    }
-
-    private void withSession(Consumer<Connection> act) {
-        try (Connection session = cluster.server().connect()) {
-            act.accept(session);
-        } catch (SQLException e) {
-            throw new PostgresFailed("no session with the scratch server: " + e.getMessage(), e);
-        }
+        output.say("No name of a ship can be read in any file of its tables, nor in the repository.");
+        files.recover(ring, NEW_KEY);
+        output.say("PostgreSQL has recovered with WAL that archive-get has encrypted under the new key.");
     }
 }

@@ -5,8 +5,6 @@ import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.extras.demo.SimulatedPgTde.Direction;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
@@ -15,103 +13,62 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The files of {@link EncryptedDemo}, and the steps that a server with pg_tde would do itself. */
+/** The steps that a server with pg_tde would do itself, for the demos that simulate it. */
 final class EncryptedDemoFiles {
-    private static final String OLD_RING = "principal-keys.ring";
-    private static final String NEW_RING = "new-principal-keys.ring";
-    private static final String OLD_KEY = "harbour-2026";
-    private static final String NEW_KEY = "harbour-2027";
     /** The beginning of every ship's name in the data. Ciphertext contains these four bytes only rarely and by chance. */
     private static final byte[] MARKER = "MV A".getBytes(StandardCharsets.US_ASCII);
 
     private static final int SEGMENT_BYTES = 16 << 20;
-    private static final String RELATIONS = """
-            WITH own AS (SELECT oid, reltoastrelid FROM pg_class WHERE relnamespace = 'public'::regnamespace)
-            SELECT relfilenode FROM pg_class
-            WHERE relfilenode <> 0 AND (oid IN (SELECT oid FROM own) OR oid IN (SELECT reltoastrelid FROM own)
-                OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid IN (SELECT reltoastrelid FROM own)))
-            """;
 
     private final DemoCluster cluster;
     private final SimulatedPgTde old;
     private final Path shipped;
-    private final List<Long> relations = new ArrayList<>();
+    private List<Long> relations = List.of();
     private long database;
 
-    EncryptedDemoFiles(DemoCluster cluster) {
+    /**
+     * Makes the server copy its segments into a directory instead of archiving them. They are plain, and must be encrypted first.
+     *
+     * @param old has the principal key of the cluster before its restore
+     */
+    EncryptedDemoFiles(DemoCluster cluster, SimulatedPgTde old) {
         this.cluster = cluster;
-        this.shipped = cluster.given("shipped");
-        this.old = new SimulatedPgTde(
-                cluster.givenFile(OLD_RING, SimulatedPgTde.newKeyRing(OLD_KEY, cluster.random())),
-                OLD_KEY,
-                cluster.random());
+        this.old = old;
+        this.shipped = cluster.scratch().given("shipped");
+        cluster.server().configure(Map.of("archive_command", "cp %p " + shipped + "/%f"));
     }
 
     private Path data() {
         return cluster.server().dataDirectory();
     }
 
-    Path keyFiles() {
-        return data().resolve("pg_tde");
-    }
-
-    Path restoredKeyFiles() {
-        return cluster.restoredDirectory().resolve("pg_tde");
-    }
-
-    /**
-     * Makes the server copy its segments into a directory instead of archiving them. They are plain, and must be encrypted
-     * first.
-     */
-    void collectSegments(PostgresServer server) {
-        server.configure(Map.of("archive_command", "cp %p " + shipped + "/%f"));
-    }
-
-    /** Finds out the file numbers of the tables, their indexes and their TOAST tables. */
-    void findRelations(Connection session) {
-        try (Statement statement = session.createStatement()) {
-            try (ResultSet rows = statement.executeQuery(RELATIONS)) {
-                while (rows.next()) {
-                    relations.add(rows.getLong(1));
-                }
-            }
-            try (ResultSet row =
-                    statement.executeQuery("SELECT oid FROM pg_database WHERE datname = current_database()")) {
-                row.next();
-                database = row.getLong(1);
-            }
-        } catch (SQLException e) {
-            throw new PostgresFailed("the server refused a question of the demo: " + e.getMessage(), e);
-        }
-    }
-
-    /** Encrypts the stopped cluster, and returns how many files of relations were encrypted. */
+    /** Stops the server and encrypts its files. Returns how many files of relations were encrypted. */
     int encrypt(Instant now) {
+        relations = cluster.ask(HarbourData::relations);
+        database = cluster.ask(HarbourData::databaseOid);
+        cluster.server().stop();
         WalSegmentName first = segments(data().resolve("pg_wal")).get(0);
         old.install(data(), database, relations, first, new WalSegmentSize(SEGMENT_BYTES), now);
-        giveAll(keyFiles());
+        giveAll(data().resolve("pg_tde"));
         old.walFiles(data());
         return old.relations(data(), Direction.ENCRYPT);
     }
 
+    /** Decrypts the files, and starts the server again. */
     void decrypt() {
         old.walFiles(data());
         old.relations(data(), Direction.DECRYPT);
+        cluster.server().start();
     }
 
     private void giveAll(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
-            files.forEach(cluster.account()::give);
+            files.forEach(cluster.scratch().account()::give);
         } catch (IOException e) {
             throw new PostgresFailed("cannot list " + directory, e);
         }
@@ -129,19 +86,16 @@ final class EncryptedDemoFiles {
         }
     }
 
-    /** Encrypts each segment as the cluster's WAL keys say, archives it, and returns the number of segments. */
+    /** Encrypts each new segment as the cluster's WAL keys say, archives it, and returns the number of segments. */
     int pushSegments() {
-        Path raw = cluster.given("raw");
+        Path raw = cluster.scratch().given("raw");
         List<WalSegmentName> names = segments(shipped);
         for (WalSegmentName name : names) {
             try {
                 byte[] plain = Files.readAllBytes(shipped.resolve(name.toString()));
-                Path file = cluster.givenFile("raw/" + name, old.wal(data(), name, plain));
-                Programs.Outcome pushed = cluster.product().in(data()).run("archive-push", file.toString());
-                if (!pushed.succeeded()) {
-                    throw new PostgresFailed("archive-push of " + name + " ended with exit code " + pushed.exit() + "\n"
-                            + pushed.said());
-                }
+                Path file = cluster.scratch().givenFile("raw/" + name, old.wal(data(), name, plain));
+                DemoCluster.said("archive-push of " + name, cluster.product().in(data()).run("archive-push", file.toString()));
+                Files.delete(shipped.resolve(name.toString()));
             } catch (IOException e) {
                 throw new PostgresFailed("cannot read " + shipped.resolve(name.toString()), e);
             }
@@ -150,30 +104,9 @@ final class EncryptedDemoFiles {
         return names.size();
     }
 
-    void deleteDataAndKeys() {
-        ScratchDirectory.delete(data());
-        ScratchDirectory.delete(shipped);
-        try {
-            Files.delete(cluster.directory().resolve(OLD_RING));
-        } catch (IOException e) {
-            throw new PostgresFailed("cannot delete the key ring", e);
-        }
-    }
-
-    /** Makes a key ring with a new key, and returns its name for the option {@code --principal-key}. */
-    String newPrincipalKey() {
-        Path ring = cluster.givenFile(NEW_RING, SimulatedPgTde.newKeyRing(NEW_KEY, cluster.random()));
-        cluster.addProvider("ring", ring);
-        return "ring:" + NEW_KEY;
-    }
-
-    String restore(String restorePoint, String key) {
-        return cluster.restore(restorePoint, "--principal-key", key);
-    }
-
     /** @throws IntegrityFailed if ships' names can be read in an encrypted table or in the repository */
     void requireNothingPlain() {
-        Path base = cluster.restoredDirectory().resolve("base/" + database);
+        Path base = data().resolve("base/" + database);
         for (long relation : relations) {
             requireNothingPlain(base.resolve(Long.toString(relation)));
         }
@@ -210,30 +143,47 @@ final class EncryptedDemoFiles {
     }
 
     /**
-     * Decrypts the restored files, as a server with pg_tde does when it reads them. Also changes {@code restore_command}, so
-     * that segments from {@code archive-get}, which encrypts them, are decrypted for this server.
+     * Starts the restored server, and waits for the end of its recovery. First decrypts the restored files, as a server with pg_tde does
+     * when it reads them. Also changes {@code restore_command}, so that segments from {@code archive-get}, which encrypts them, are
+     * decrypted for this server.
+     *
+     * @param ring the key ring with the new principal key
      */
-    void readAsPgTde() {
-        Path restored = cluster.restoredDirectory();
-        SimulatedPgTde played = new SimulatedPgTde(cluster.directory().resolve(NEW_RING), NEW_KEY, cluster.random());
+    void recover(Path ring, String key) {
+        Path restored = data();
+        SimulatedPgTde played = new SimulatedPgTde(ring, key, cluster.random());
         played.relations(restored, Direction.DECRYPT);
         played.walFiles(restored);
-        String fetch = shell(cluster.restoreCommand());
+        String fetch = shell(restoreCommand());
         String read = cluster.product().launcher() + " tde --config "
                 + cluster.product().configuration();
-        Path script = cluster.program("read-as-pg_tde", fill("""
-                #!/bin/sh
+        Path script = cluster.scratch().readableFile("read-as-pg_tde", fill("""
                 %1$s || exit
                 case $1 in *.*) exit 0 ;; esac
                 %2$s decrypt-wal "$2" --name "$1" --pg-tde pg_tde --output "$2.plain" && mv "$2.plain" "$2" || exit 205
-                """, fetch, read));
+                """, fetch, read).getBytes(StandardCharsets.UTF_8));
         try {
             Files.writeString(
                     restored.resolve("postgresql.auto.conf"),
-                    "restore_command = '" + script + " %f %p'\n",
+                    "restore_command = 'sh " + script + " %f %p'\n",
                     StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new PostgresFailed("cannot write to postgresql.auto.conf", e);
+        }
+        cluster.server().start();
+        cluster.write(HarbourData::awaitPromotion);
+    }
+
+    /** Returns the line of {@code postgresql.auto.conf} that tells the restored server how to get its WAL. */
+    private String restoreCommand() {
+        Path settings = data().resolve("postgresql.auto.conf");
+        try {
+            return Files.readAllLines(settings).stream()
+                    .filter(line -> line.startsWith("restore_command"))
+                    .findFirst()
+                    .orElseThrow(() -> new PostgresFailed("no restore_command in " + settings));
+        } catch (IOException e) {
+            throw new PostgresFailed("cannot read " + settings, e);
         }
     }
 

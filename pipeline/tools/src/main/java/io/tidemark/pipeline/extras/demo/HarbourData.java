@@ -2,32 +2,51 @@ package io.tidemark.pipeline.extras.demo;
 
 import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
 
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The demo's data: the records of a harbour office. The server computes each row from its number, so that every run has the
- * same rows. Uses the caller's session and does not close it.
+ * same rows.
  */
 final class HarbourData {
-    /** The tables, ordered by their references. {@link #DROPPED_TABLE} is the table that the demo drops. */
-    static final List<String> TABLES = List.of("ship", "port_call", "cargo");
+    /** The tables, ordered by their references. */
+    private static final List<String> TABLES = List.of("ship", "port_call", "cargo");
 
-    static final String DROPPED_TABLE = "cargo";
+    private static final String RELATIONS = """
+            WITH own AS (SELECT oid, reltoastrelid FROM pg_class WHERE relnamespace = 'public'::regnamespace)
+            SELECT string_agg(relfilenode::text, ' ') FROM pg_class
+            WHERE relfilenode <> 0 AND (oid IN (SELECT oid FROM own) OR oid IN (SELECT reltoastrelid FROM own)
+                OR oid IN (SELECT indexrelid FROM pg_index WHERE indrelid IN (SELECT reltoastrelid FROM own)))
+            """;
 
     private final Connection session;
 
-    HarbourData(Connection session) {
+    private HarbourData(Connection session) {
         this.session = session;
     }
 
-    /** Creates the empty tables. */
-    void open() {
+    /** Runs statements in a new session, and returns their result. */
+    static <T> T ask(PostgresServer server, Function<HarbourData, T> question) {
+        try (Connection session = server.connect()) {
+            HarbourData data = new HarbourData(session);
+            // The digests are made of the rows' text.
+            data.execute("SET TIME ZONE 'UTC'");
+            return question.apply(data);
+        } catch (SQLException e) {
+            throw new PostgresFailed("no session with the scratch server: " + e.getMessage(), e);
+        }
+    }
+
+    /** Creates the tables with their first rows. */
+    void open(int ships, int portCalls) {
         execute("""
                 CREATE TABLE ship (
                     id integer PRIMARY KEY, name text NOT NULL, flag char(2) NOT NULL, tonnage integer NOT NULL);
@@ -40,9 +59,11 @@ final class HarbourData {
                 CREATE INDEX ON port_call (ship, arrived);
                 CREATE INDEX ON cargo (port_call);
                 """);
+        registerShips(ships);
+        portCalls(portCalls);
     }
 
-    void registerShips(int number) {
+    private void registerShips(int number) {
         execute(fill("""
                 INSERT INTO ship
                 SELECT n, 'MV ' || initcap(left(translate(md5(n::text), '0123456789', 'aeiouaeiou'), 9)),
@@ -60,7 +81,7 @@ final class HarbourData {
         }
     }
 
-    /** Inserts arrivals without cargo, after the cargo table was dropped. */
+    /** Inserts arrivals without cargo. */
     void portCallsWithoutCargo(int number) {
         long first = scalar("SELECT coalesce(max(id), 0) + 1 FROM port_call");
         transaction(portCallsSql(first, first + number - 1));
@@ -78,30 +99,35 @@ final class HarbourData {
         execute("SELECT pg_create_restore_point('" + name + "')");
     }
 
-    void dropTable() {
-        execute("DROP TABLE " + DROPPED_TABLE);
+    /** Runs a statement that changes rows, and returns their number. */
+    long change(String sql) {
+        return scalar("WITH changed AS (" + sql + " RETURNING 1) SELECT count(*) FROM changed");
     }
 
-    /** Returns the content of the tables that exist, in the order of {@link #TABLES}. */
+    /** Returns the file numbers of the tables, their indexes and their TOAST tables. */
+    List<Long> relations() {
+        return Stream.of(text(RELATIONS).split(" ", -1)).map(Long::valueOf).toList();
+    }
+
+    long databaseOid() {
+        return scalar("SELECT oid FROM pg_database WHERE datname = current_database()");
+    }
+
+    /** Returns the content of all tables. */
     List<TableState> states() {
-        List<TableState> states = new ArrayList<>();
-        for (String table : TABLES) {
-            if (scalar("SELECT count(*) FROM pg_class WHERE oid = to_regclass('" + table + "')") == 1) {
-                states.add(state(table));
-            }
-        }
-        return states;
+        return TABLES.stream().map(table -> state(table, table, "true")).toList();
     }
 
-    private TableState state(String table) {
+    /** Returns the content of those rows of a table that meet a condition, under a name for the reader. */
+    TableState state(String name, String table, String condition) {
         String sql = fill("""
                 SELECT count(*), encode(sha256(convert_to(coalesce(string_agg(t::text, E'\\n' ORDER BY id), ''), 'UTF8')), 'hex')
-                FROM %s t
-                """, table);
+                FROM %s t WHERE %s
+                """, table, condition);
         try (Statement statement = session.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             row.next();
-            return new TableState(table, row.getLong(1), row.getString(2));
+            return new TableState(name, row.getLong(1), row.getString(2));
         } catch (SQLException e) {
             throw new PostgresFailed("cannot read table " + table + ": " + e.getMessage(), e);
         }
@@ -120,14 +146,6 @@ final class HarbourData {
             }
             execute("SELECT pg_sleep(0.1)");
         }
-    }
-
-    long archivedSegments() {
-        return scalar("SELECT archived_count FROM pg_stat_archiver");
-    }
-
-    String walPosition() {
-        return text("SELECT pg_current_wal_lsn()");
     }
 
     /** Waits until the server has ended its recovery and accepts writes. */
@@ -162,7 +180,7 @@ final class HarbourData {
         execute("BEGIN;" + String.join(";", statements) + ";COMMIT");
     }
 
-    private void execute(String sql) {
+    void execute(String sql) {
         try (Statement statement = session.createStatement()) {
             statement.execute(sql);
         } catch (SQLException e) {
@@ -174,7 +192,8 @@ final class HarbourData {
         return Long.parseLong(text(sql));
     }
 
-    private String text(String sql) {
+    /** Returns the first value of a query. */
+    String text(String sql) {
         try (Statement statement = session.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             row.next();

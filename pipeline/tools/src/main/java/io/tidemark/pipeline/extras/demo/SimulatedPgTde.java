@@ -47,12 +47,19 @@ public final class SimulatedPgTde {
     private final Path keyRing;
     private final String principalKey;
     private final SecureRandom random;
+    private final ProviderFile.Provider provider;
 
     /**
      * @param keyRing the key file of a file provider, for example made by {@link #newKeyRing}
      * @param principalKey the name of the key in it that wraps all other keys
      */
     public SimulatedPgTde(Path keyRing, String principalKey, SecureRandom random) {
+        this(keyRing, principalKey, random, new ProviderFile.Provider(-1, PROVIDER, new ProviderFile.FileOptions(keyRing.toString())));
+    }
+
+    /** @param provider where pg_tde's files say that the principal key is. The key ring has a copy of it. */
+    SimulatedPgTde(Path keyRing, String principalKey, SecureRandom random, ProviderFile.Provider provider) {
+        this.provider = provider;
         this.keyRing = keyRing;
         this.principalKey = principalKey;
         this.random = random;
@@ -81,8 +88,7 @@ public final class SimulatedPgTde {
         try (SecretBytes principal = principal()) {
             Files.createDirectory(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            ProviderFile.Provider provider =
-                    new ProviderFile.Provider(-1, PROVIDER, new ProviderFile.FileOptions(keyRing.toString()));
+            
             write(
                     directory,
                     "1664_providers",

@@ -2,8 +2,6 @@ package io.tidemark.pipeline.extras.scratch;
 
 import io.tidemark.pipeline.failure.PostgresFailed;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /**
  * One scratch PostgreSQL server with one data directory. initdb or a restore makes the directory, and pg_ctl starts and stops
@@ -116,7 +116,7 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Does the same as {@link #start}, for tests in which the server may fail to start. */
     public Programs.Outcome tryStart() {
-        port = freePort();
+        choosePort();
         return run(
                 List.of(
                         program("pg_ctl"),
@@ -129,6 +129,12 @@ public final class PostgresServer implements AutoCloseable {
                         "--options=-c port=" + port + " -c listen_addresses=127.0.0.1 -c unix_socket_directories='"
                                 + sockets + "'"),
                 LIMIT.plusSeconds(10));
+    }
+
+    /** Chooses a free port for a server that another program starts, such as {@code tidemark restore --start}. */
+    public int choosePort() {
+        port = ChildServer.freePort();
+        return port;
     }
 
     /** Stops the server with a shutdown checkpoint, after it has archived the finished segments. */
@@ -156,6 +162,24 @@ public final class PostgresServer implements AutoCloseable {
             if (!outcome.succeeded() && isRunning()) {
                 mustSucceed(outcome, "pg_ctl stop");
             }
+        }
+    }
+
+    /** Does the same as {@link #stopAtOnce}, and also ends the commands that the server runs, which would outlive it. */
+    public void stopWithItsCommands() {
+        Optional<ProcessTree> processes = isRunning() ? postmaster().map(ProcessTree::new) : Optional.empty();
+        try {
+            stopAtOnce();
+        } finally {
+            processes.ifPresent(ProcessTree::end);
+        }
+    }
+
+    private Optional<ProcessHandle> postmaster() {
+        try (Stream<String> lines = Files.lines(dataDirectory.resolve("postmaster.pid"), StandardCharsets.ISO_8859_1)) {
+            return lines.limit(1).filter(line -> line.matches("[0-9]+")).findFirst().map(Long::parseLong).flatMap(ProcessHandle::of);
+        } catch (IOException stopped) {
+            return Optional.empty();
         }
     }
 
@@ -216,14 +240,6 @@ public final class PostgresServer implements AutoCloseable {
     private static void mustSucceed(Programs.Outcome outcome, String what) {
         if (!outcome.succeeded()) {
             throw new PostgresFailed(what + " ended with exit code " + outcome.exit() + "\n" + outcome.said());
-        }
-    }
-
-    private static int freePort() {
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        } catch (IOException e) {
-            throw new PostgresFailed("no free port on the loopback address", e);
         }
     }
 

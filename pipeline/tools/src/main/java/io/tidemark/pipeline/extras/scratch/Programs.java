@@ -168,7 +168,7 @@ public final class Programs {
             try {
                 return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
-                kill(process);
+                new ProcessTree(process.toHandle()).end();
                 Thread.currentThread().interrupt();
                 throw new PostgresFailed("interrupted while " + command.get(0) + " ran", e);
             }

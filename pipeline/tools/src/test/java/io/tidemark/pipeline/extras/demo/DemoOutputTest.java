@@ -1,9 +1,10 @@
 package io.tidemark.pipeline.extras.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.pipeline.failure.IntegrityFailed;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -12,27 +13,38 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 final class DemoOutputTest {
+    private final List<String> lines = new ArrayList<>();
+    private final DemoOutput story = new DemoOutput(lines::add, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
+
     @Test
     void output_hasNumberedChaptersIndentedSentencesAndQuotes() {
-        List<String> lines = new ArrayList<>();
-        DemoOutput story = new DemoOutput(lines::add, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
-
         story.title("Tidemark demo");
         story.chapter("A server");
         story.say("made\nstarted");
-        story.command("tidemark init");
+        story.command("tidemark init", List.of());
         story.quote("\ndone\n");
+        story.quote("backup 1\n  files 3\n  took 2 files ", "files ");
 
-        assertThat(lines)
-                .containsExactly(
-                        "Tidemark demo",
-                        "",
-                        " 1  A server",
-                        "    made",
-                        "    started",
-                        "    $ tidemark init",
-                        "    | done");
+        assertThat(lines).containsExactly("Tidemark demo", " 1  A server", "    made", "    started", "    $ tidemark init", "    | done", "    | files 3");
         assertThat(story.chapter()).isEqualTo(1);
+    }
+
+    @Test
+    void command_thatIsLong_canBeTypedAsItIsShown() {
+        story.command("tidemark restore", List.of("--to", "d".repeat(60), "--before", "delete from cargo"));
+
+        assertThat(lines).containsExactly("    $ tidemark restore --to " + "d".repeat(60) + " \\", "        --before 'delete from cargo'");
+    }
+
+    @Test
+    void compare_withOtherRows_saysSoAndFails() {
+        TableState ship = new TableState("ship", 2, "a".repeat(64));
+        List<TableState> expected = List.of(ship, new TableState("cargo", 3, "b".repeat(64)));
+        List<TableState> found = List.of(ship, new TableState("cargo", 3, "c".repeat(64)));
+
+        assertThatThrownBy(() -> story.compare(expected, found)).isInstanceOf(IntegrityFailed.class);
+        assertThat(lines.get(0)).endsWith(", the same");
+        assertThat(lines.get(1)).endsWith(", NOT the same");
     }
 
     @Test
@@ -41,16 +53,9 @@ final class DemoOutputTest {
         Locale.setDefault(Locale.GERMANY);
         try {
             assertThat(DemoOutput.mebibytes(3 << 19)).isEqualTo("1.5 MiB");
-            assertThat(DemoOutput.seconds(Duration.ofMillis(1_540))).isEqualTo("1.5 s");
-            assertThat(DemoOutput.rate(10 << 20, Duration.ofSeconds(2))).isEqualTo("5 MiB/s");
             assertThat(DemoOutput.count(1_234_567)).isEqualTo("1,234,567");
         } finally {
             Locale.setDefault(before);
         }
-    }
-
-    @Test
-    void rate_ofNoTime_isFinite() {
-        assertThat(DemoOutput.rate(1 << 20, Duration.ZERO)).isEqualTo("1000 MiB/s");
     }
 }

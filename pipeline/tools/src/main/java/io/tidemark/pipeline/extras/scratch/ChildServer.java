@@ -1,4 +1,4 @@
-package io.tidemark.it.child;
+package io.tidemark.pipeline.extras.scratch;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,17 +9,16 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A server in its own process. It can be killed, and started again with the same ports and data. Its standard input is a pipe
- * from the test's process. If a program reads it, the program notices when the test's process ends, for whatever reason.
+ * from this process. If a program reads it, the program notices when this process ends, for whatever reason.
  */
 public final class ChildServer {
     private static final int TWENTIETHS = 1_200;
@@ -29,6 +28,7 @@ public final class ChildServer {
     private final Map<String, String> environment;
     private final Path log;
     private final List<Integer> ports;
+    private final @Nullable Path home;
     private @Nullable Process process;
 
     /**
@@ -36,10 +36,20 @@ public final class ChildServer {
      * @param log the file for all its output
      */
     public ChildServer(List<String> command, Map<String, String> environment, List<Integer> ports, Path log) {
+        this(command, environment, ports, log, null);
+    }
+
+    private ChildServer(List<String> command, Map<String, String> environment, List<Integer> ports, Path log, @Nullable Path home) {
+        this.home = home;
         this.command = List.copyOf(command);
         this.environment = Map.copyOf(environment);
         this.ports = List.copyOf(ports);
         this.log = log;
+    }
+
+    /** Returns the same server with a working directory of its own. Of this process's environment it gets only the PATH. */
+    public ChildServer isolatedIn(Path directory) {
+        return new ChildServer(command, environment, ports, log, directory);
     }
 
     /** Returns a port on which nothing listens at this moment. */
@@ -51,12 +61,19 @@ public final class ChildServer {
         }
     }
 
-    /** Starts the server, and returns when it listens. */
+    /**
+     * Starts the server, and returns when it listens.
+     *
+     * @throws UncheckedIOException if it ends, if it does not listen within a minute, or if this thread is interrupted
+     */
     public void start() {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.PIPE)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        if (home != null) {
+            builder.directory(home.toFile()).environment().keySet().retainAll(Set.of("PATH"));
+        }
         builder.environment().putAll(environment);
         try {
             Process started = builder.start();
@@ -71,9 +88,9 @@ public final class ChildServer {
 
     private void awaitPort(int port, Process started) throws IOException {
         for (int twentieths = 0; !listens(port); twentieths++) {
-            if (twentieths > TWENTIETHS || !started.isAlive()) {
+            if (twentieths > TWENTIETHS || !started.isAlive() || Thread.currentThread().isInterrupted()) {
                 kill();
-                throw new AssertionError("not up: " + command.get(0) + ", which says\n" + lastLog());
+                throw new IOException("nothing listens on port " + port + "; the server says\n" + lastLog());
             }
             LockSupport.parkNanos(50_000_000);
         }
@@ -98,30 +115,9 @@ public final class ChildServer {
         }
     }
 
-    /** Closes the server's standard input, as if the test's process had ended, and waits until the server has ended. */
-    public void orphan() {
-        Process running = Objects.requireNonNull(process, "it does not run");
-        try {
-            running.getOutputStream().close();
-            if (!running.waitFor(1, TimeUnit.MINUTES)) {
-                throw new AssertionError("does not end with its starter: " + command.get(0) + "\n" + lastLog());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
-        process = null;
-    }
-
-    /** Sends a signal, such as {@code STOP}, to the server and its child processes. */
-    public void signal(String name) throws IOException, InterruptedException {
-        Process running = Objects.requireNonNull(process, "it does not run");
-        List<String> words =
-                new ArrayList<>(List.of("sh", "-c", "kill -s \"$@\"", "sh", name, Long.toString(running.pid())));
-        running.descendants().forEach(child -> words.add(Long.toString(child.pid())));
-        new ProcessBuilder(words).start().waitFor();
+    /** Returns the process of the running server. */
+    public Process process() {
+        return Objects.requireNonNull(process, "it does not run");
     }
 
     /** Kills the server and its child processes with kill -9, and waits until it has ended. */
@@ -130,19 +126,9 @@ public final class ChildServer {
         if (running == null) {
             return;
         }
-        running.descendants().forEach(ProcessHandle::destroyForcibly);
-        running.destroyForcibly();
-        boolean interrupted = false;
-        while (running.isAlive()) {
-            try {
-                running.waitFor();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        new ProcessTree(running.toHandle()).kill();
+        // The ports are free only when the last thread of the process has ended.
+        running.destroyForcibly().onExit().join();
         process = null;
     }
 }
