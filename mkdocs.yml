@@ -49,6 +49,7 @@ markdown_extensions:
 nav:
   - Overview: index.md
   - Start:
+      - start/demo.md
       - Install: start/install.md
       - start/setup.md
       - start/archive.md

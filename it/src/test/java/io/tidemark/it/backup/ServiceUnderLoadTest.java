@@ -2,7 +2,6 @@ package io.tidemark.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
@@ -11,6 +10,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;

@@ -40,7 +40,9 @@ public final class PostgresClients {
         KeptDirectory directory = new KeptDirectory(packaged);
         return directory
                 .made(home -> Files.isExecutable(home.resolve("environment/bin/psql")), home -> {
-                    if (!directory.installer().withMicromamba(home.resolve("environment"), home.resolve("packages"), packaged)) {
+                    if (!directory
+                            .installer()
+                            .withMicromamba(home.resolve("environment"), home.resolve("packages"), packaged)) {
                         System.out.println(directory.lastLog());
                         throw new TestAbortedException("needs micromamba, which fetches " + packaged);
                     }

@@ -10,7 +10,8 @@ public final class Signals {
 
     /** Sends a signal, such as {@code STOP}, to a process and its descendants. */
     public static void sendToAll(String signal, Process process) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of("sh", "-c", "kill -s \"$@\"", "sh", signal, Long.toString(process.pid())));
+        List<String> words =
+                new ArrayList<>(List.of("sh", "-c", "kill -s \"$@\"", "sh", signal, Long.toString(process.pid())));
         process.descendants().forEach(child -> words.add(Long.toString(child.pid())));
         new ProcessBuilder(words).start().waitFor();
     }

@@ -41,7 +41,8 @@ public final class VirtualEnvironment {
 
     private void make(Path place) {
         PackageInstaller installer = directory.installer();
-        String python = installer.python().orElseThrow(() -> new TestAbortedException("needs: python3 with venv and pip"));
+        String python =
+                installer.python().orElseThrow(() -> new TestAbortedException("needs: python3 with venv and pip"));
         if (!installer.withPip(python, place, packages) || !isWhole(place)) {
             System.out.println(directory.lastLog());
             throw new TestAbortedException("needs: " + name + ", that is " + packages + " from PyPI");

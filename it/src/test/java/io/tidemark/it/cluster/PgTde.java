@@ -23,7 +23,7 @@ public record PgTde(Path installation) {
     static final int MAJOR = 17;
 
     /** @throws TestAbortedException if no installation is configured */
-    static PgTde installed() {
+    public static PgTde installed() {
         String named = System.getProperty("tidemark.pg_tde");
         if (named == null) {
             throw new TestAbortedException("needs -Dtidemark.pg_tde: where PostgreSQL 17 with pg_tde is installed");

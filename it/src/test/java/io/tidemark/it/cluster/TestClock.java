@@ -43,8 +43,7 @@ public final class TestClock {
     }
 
     private static void compile(Path source, Path library) throws IOException {
-        Path compiler =
-                SearchPath.find("cc").orElseThrow(() -> new TestAbortedException("needs cc, a compiler for C"));
+        Path compiler = SearchPath.find("cc").orElseThrow(() -> new TestAbortedException("needs cc, a compiler for C"));
         Process process = new ProcessBuilder(
                         compiler.toString(), "-shared", "-fPIC", "-O1", "-o", library.toString(), source.toString())
                 .redirectErrorStream(true)

@@ -2,11 +2,11 @@ package io.tidemark.it.encrypted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.PyKmip;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.tidemark.it.keys;
 
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.kmip.testing.Pki;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -99,7 +99,8 @@ public final class PyKmip extends KmsProcess {
         }
         PyKmipProcess.ServerFiles files = new PyKmipProcess.ServerFiles(
                 pki.file(setup.certificate), pki.file(setup.key), pki.file("ca.crt"), setup.database);
-        PyKmip server = new PyKmip(pki, port, PyKmipProcess.of(python, directory, port, files), directory.resolve(PyKmipProcess.LOG));
+        PyKmip server = new PyKmip(
+                pki, port, PyKmipProcess.of(python, directory, port, files), directory.resolve(PyKmipProcess.LOG));
         server.start();
         return server;
     }

@@ -2,12 +2,12 @@ package io.tidemark.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Repositories;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;

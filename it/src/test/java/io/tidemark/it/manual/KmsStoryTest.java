@@ -2,7 +2,6 @@ package io.tidemark.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
@@ -11,6 +10,7 @@ import io.tidemark.it.kmip.KmsProcess;
 import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;

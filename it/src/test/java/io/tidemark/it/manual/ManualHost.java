@@ -2,10 +2,10 @@ package io.tidemark.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.Account;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;

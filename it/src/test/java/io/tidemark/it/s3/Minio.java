@@ -58,7 +58,8 @@ public final class Minio implements S3Server, AutoCloseable {
             return inContainer();
         }
         int port = ChildServer.freePort();
-        ChildServer process = MinioProcess.of(List.of(program.toString()), directory, port, OWNER.accessKey(), OWNER.secretKey());
+        ChildServer process =
+                MinioProcess.of(List.of(program.toString()), directory, port, OWNER.accessKey(), OWNER.secretKey());
         process.start();
         return new Minio(URI.create("http://127.0.0.1:" + port), process::kill);
     }

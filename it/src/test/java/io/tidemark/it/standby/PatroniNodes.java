@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.child.Signals;
 import io.tidemark.it.child.VirtualEnvironment;
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.postgres.RunningServer;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package io.tidemark.it.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.Ledger;
@@ -12,6 +11,7 @@ import io.tidemark.it.cluster.WalReceiver;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.proxy.ChaosProxy;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;

@@ -36,7 +36,7 @@ final class ShownCommandsTest {
 
     /** These files show commands that must get no options: the help, the recovery sheet, the demo, and commands for another user or file. */
     private static final Set<String> WITH_BARE_COMMANDS =
-            Set.of("ConfiguredKeys", "Demo", "EncryptedDemo", "LocalServer", "Migration", "RecoverySheet");
+            Set.of("ConfiguredKeys", "LocalServer", "Migration", "RecoverySheet", "StackDemo");
 
     private static final Map<Path, String> SOURCES = new TreeMap<>();
 

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         header = "Shows archiving, backup and recovery on a scratch server.",
-        description = "Starts a PostgreSQL server of its own, archives and backs up, undoes a mistake, loses the host, restores, and compares the rows.",
+        description =
+                "Starts a PostgreSQL server of its own, archives and backs up, undoes a mistake, loses the host, restores, and compares the rows.",
         footer = {
             "tidemark demo",
             "tidemark demo --tde",
@@ -38,14 +39,17 @@ public final class DemoCommand implements Verb {
 
     @Option(
             names = "--stack",
-            description = "Run the whole stack on this host: an encrypted cluster, MinIO and PyKMIP. A server that is not on the PATH is fetched, after a question.")
+            description =
+                    "Run the whole stack on this host: an encrypted cluster, MinIO and PyKMIP. A server that is not on the PATH is fetched, after a question.")
     boolean stack;
 
     @Option(
             names = "--pg-bin",
             paramLabel = "DIR",
-            description = "With --stack: the directory of the programs of a PostgreSQL with pg_tde. Without it, pg_tde is simulated.")
-    @Nullable Path postgres;
+            description =
+                    "With --stack: the directory of the programs of a PostgreSQL with pg_tde. Without it, pg_tde is simulated.")
+    @Nullable
+    Path postgres;
 
     @Option(names = "--yes", description = "With --stack: fetch the missing servers without asking.")
     boolean yes;
@@ -53,7 +57,8 @@ public final class DemoCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         if (postgres != null && !stack) {
-            throw new UsageError("--pg-bin needs --stack", "the other demos use the PostgreSQL that comes with Tidemark");
+            throw new UsageError(
+                    "--pg-bin needs --stack", "the other demos use the PostgreSQL that comes with Tidemark");
         }
         Demo demo = new Demo(
                 context.installation(),
@@ -62,7 +67,11 @@ public final class DemoCommand implements Verb {
                 context.random(),
                 context.console().verbatim().out()::println);
         if (stack) {
-            demo.stack(postgres == null ? null : context.workingDirectory().resolve(postgres).normalize(), missing -> askToFetch(context, missing));
+            demo.stack(
+                    postgres == null
+                            ? null
+                            : context.workingDirectory().resolve(postgres).normalize(),
+                    missing -> askToFetch(context, missing));
         } else if (tde) {
             demo.encrypted();
         } else {
@@ -75,9 +84,13 @@ public final class DemoCommand implements Verb {
         if (yes) {
             return;
         }
-        String question = "tidemark: " + missing + ".\nThey go into its scratch directory, and do not run as root. Fetch them? [y/N] ";
-        if (!Await.await(Confirmation.at(context).line(question).defaultIfEmpty("")).matches("(?i)y|yes")) {
-            throw new UsageError("nothing was fetched: " + missing + ", and asks first", "add --yes, or put minio and pykmip-server on the PATH");
+        String question = "tidemark: " + missing
+                + ".\nThey go into its scratch directory, and do not run as root. Fetch them? [y/N] ";
+        if (!Await.await(Confirmation.at(context).line(question).defaultIfEmpty(""))
+                .matches("(?i)y|yes")) {
+            throw new UsageError(
+                    missing + "; nothing was fetched without a yes",
+                    "add --yes, or put minio and pykmip-server on the PATH");
         }
     }
 

@@ -31,7 +31,8 @@ public final class Demo {
      * @param installation the running Tidemark. The demo may work with a copy of it.
      * @param lines receives the output, line by line
      */
-    public Demo(Installation installation, Leftovers leftovers, Clock clock, SecureRandom random, Consumer<String> lines) {
+    public Demo(
+            Installation installation, Leftovers leftovers, Clock clock, SecureRandom random, Consumer<String> lines) {
         this.installation = installation;
         this.leftovers = leftovers;
         this.clock = clock;
@@ -77,7 +78,9 @@ public final class Demo {
             output.say(String.valueOf(e.getMessage()));
             throw new PostgresFailed(
                     "the demo stopped in its chapter " + output.chapter() + "; its last output is above",
-                    leftovers == Leftovers.KEEP ? "look into what was kept" : "demo --keep leaves everything to look at",
+                    leftovers == Leftovers.KEEP
+                            ? "look into what was kept"
+                            : "demo --keep leaves everything to look at",
                     e);
         }
     }
@@ -88,7 +91,8 @@ public final class Demo {
                         "this installation does not include a PostgreSQL for the demo",
                         "run deploy/bin/tidemark demo in a source tree; the build puts PostgreSQL there"));
         if (!"amd64".equals(System.getProperty("os.arch"))) {
-            throw new NotInThisVersion("the demo's PostgreSQL is built for amd64, and this machine is " + System.getProperty("os.arch"));
+            throw new NotInThisVersion(
+                    "the demo's PostgreSQL is built for amd64, and this machine is " + System.getProperty("os.arch"));
         }
         return archive;
     }

@@ -43,7 +43,8 @@ final class DemoBuckets implements AutoCloseable {
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secretKey)))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .proxyConfiguration(proxy -> proxy.useEnvironmentVariablesValues(false).useSystemPropertyValues(false)))
+                        .proxyConfiguration(proxy ->
+                                proxy.useEnvironmentVariablesValues(false).useSystemPropertyValues(false)))
                 .overrideConfiguration(all -> all.retryStrategy(retry -> retry.maxAttempts(ATTEMPTS)))
                 .build();
     }
@@ -70,8 +71,11 @@ final class DemoBuckets implements AutoCloseable {
         int objects = 0;
         long bytes = 0;
         try {
-            for (S3Object object : client.listObjectsV2Paginator(request -> request.bucket(bucket)).contents()) {
-                byte[] content = client.getObjectAsBytes(request -> request.bucket(bucket).key(object.key())).asByteArrayUnsafe();
+            for (S3Object object : client.listObjectsV2Paginator(request -> request.bucket(bucket))
+                    .contents()) {
+                byte[] content = client.getObjectAsBytes(
+                                request -> request.bucket(bucket).key(object.key()))
+                        .asByteArrayUnsafe();
                 if (new String(content, StandardCharsets.ISO_8859_1).contains(text)) {
                     matches.add(object.key());
                 }

@@ -56,9 +56,12 @@ final class DemoCertificates {
         this.now = now;
         scratch.given("certificates");
         own = newKeys();
-        authority = sign(AUTHORITY, own, certificate -> certificate
-                .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-                .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign)));
+        authority = sign(
+                AUTHORITY,
+                own,
+                certificate -> certificate
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                        .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign)));
     }
 
     Path authority() {
@@ -66,19 +69,30 @@ final class DemoCertificates {
     }
 
     Issued forServer(String address) {
-        return issue("kms", certificate -> certificate
-                .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
-                .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(new GeneralName(GeneralName.iPAddress, address))));
+        return issue(
+                "kms",
+                certificate -> certificate
+                        .addExtension(
+                                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
+                        .addExtension(
+                                Extension.subjectAlternativeName,
+                                false,
+                                new GeneralNames(new GeneralName(GeneralName.iPAddress, address))));
     }
 
     /** @param name the common name, which owns the client's keys at the KMS */
     Issued forClient(String name) {
-        return issue(name, certificate -> certificate.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth)));
+        return issue(
+                name,
+                certificate -> certificate.addExtension(
+                        Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth)));
     }
 
     private Issued issue(String name, Extensions extensions) {
         KeyPair keys = newKeys();
-        return new Issued(sign(name, keys, extensions), write(name + ".key", "PRIVATE KEY", keys.getPrivate().getEncoded()));
+        return new Issued(
+                sign(name, keys, extensions),
+                write(name + ".key", "PRIVATE KEY", keys.getPrivate().getEncoded()));
     }
 
     private KeyPair newKeys() {
@@ -101,7 +115,11 @@ final class DemoCertificates {
                 keys.getPublic());
         try {
             extensions.addTo(certificate);
-            byte[] signed = certificate.build(new JcaContentSignerBuilder("SHA256withECDSA").setSecureRandom(random).build(own.getPrivate())).getEncoded();
+            byte[] signed = certificate
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA")
+                            .setSecureRandom(random)
+                            .build(own.getPrivate()))
+                    .getEncoded();
             return write(name + ".crt", "CERTIFICATE", signed);
         } catch (IOException | OperatorCreationException e) {
             throw new KeysFailed("cannot make the demo's certificate for " + name, e);
@@ -109,7 +127,9 @@ final class DemoCertificates {
     }
 
     private Path write(String file, String kind, byte[] content) {
-        String pem = fill("-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n", kind, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content));
+        String pem = fill(
+                "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n",
+                kind, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content));
         return scratch.givenFile("certificates/" + file, pem.getBytes(StandardCharsets.US_ASCII));
     }
 }

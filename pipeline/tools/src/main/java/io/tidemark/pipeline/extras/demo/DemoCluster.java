@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
 
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.ProcessTree;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.PostgresFailed;
@@ -48,8 +49,14 @@ final class DemoCluster implements AutoCloseable {
 
     private Path postgres;
     private @Nullable PostgresServer server;
+    private Programs.@Nullable Running daemon;
 
-    private DemoCluster(ScratchDirectory scratch, Programs programs, Product product, Demo.Leftovers leftovers, SecureRandom random) {
+    private DemoCluster(
+            ScratchDirectory scratch,
+            Programs programs,
+            Product product,
+            Demo.Leftovers leftovers,
+            SecureRandom random) {
         this.scratch = scratch;
         this.programs = programs;
         this.product = product;
@@ -64,8 +71,10 @@ final class DemoCluster implements AutoCloseable {
         ScratchDirectory scratch = ScratchDirectory.create("tidemark-demo-");
         try {
             // The variable keeps the demo's commands away from a daemon of the user's own.
-            Programs programs = Programs.in(scratch, clock).with(Map.of("TIDEMARK_KEYS__MEMORY", scratch.given("state").toString()));
-            Product product = Product.forAccountOf(installation, scratch, programs, scratch.root().resolve(DemoConfiguration.FILE));
+            Programs programs = Programs.in(scratch, clock)
+                    .with(Map.of("TIDEMARK_KEYS__MEMORY", scratch.given("state").toString()));
+            Product product = Product.forAccountOf(
+                    installation, scratch, programs, scratch.root().resolve(DemoConfiguration.FILE));
             Stream.of("log", "safe", "work").forEach(scratch::given);
             return new DemoCluster(scratch, programs, product, leftovers, random);
         } catch (RuntimeException e) {
@@ -137,7 +146,8 @@ final class DemoCluster implements AutoCloseable {
 
     /** Returns a server that the caller has to stop. */
     PostgresServer serverOn(Path data) {
-        return new PostgresServer(programs, postgres, data, directory().resolve("log/" + data.getFileName() + ".log"), password);
+        return new PostgresServer(
+                programs, postgres, data, directory().resolve("log/" + data.getFileName() + ".log"), password);
     }
 
     PostgresServer server() {
@@ -163,14 +173,32 @@ final class DemoCluster implements AutoCloseable {
 
     /** Makes the recovery key and the repository, and shows the commands. */
     void init(DemoOutput output, String... options) {
-        show(output, "keys", "recovery-key", "--out", directory().relativize(configuration.recoveryKey()).toString());
+        show(
+                output,
+                "keys",
+                "recovery-key",
+                "--out",
+                directory().relativize(configuration.recoveryKey()).toString());
         configuration.root(show(output, "init", options));
     }
 
-    /** Starts the server and writes into the configuration how to connect to it. */
+    /** Starts the server and the daemon, and writes into the configuration how to connect to the server. */
     void start() {
         server().start();
         configuration.cluster("connection", connection());
+        startDaemon();
+    }
+
+    /** Nothing waits for the daemon. Until it answers, {@code archive-push} and {@code archive-get} do their work themselves. */
+    private void startDaemon() {
+        daemon = product.start("daemon");
+    }
+
+    private void stopDaemon() {
+        if (daemon != null) {
+            new ProcessTree(daemon.process().toHandle()).end();
+            daemon = null;
+        }
     }
 
     /** Returns a connection string for libpq. */
@@ -210,17 +238,26 @@ final class DemoCluster implements AutoCloseable {
         });
     }
 
-    /** Stops the server as a crash would, and deletes its data directory, the key file and what Tidemark remembers. */
+    /** Stops the server as a crash would, and the daemon. Deletes its data directory, the key file and what Tidemark remembers. */
     void loseHost() {
         Path data = server().dataDirectory();
         newServer(RESTORED);
-        Stream.of(data, directory().resolve(KEY_FILE), directory().resolve("state")).forEach(ScratchDirectory::delete);
+        stopDaemon();
+        Stream.of(data, directory().resolve(KEY_FILE), directory().resolve("state"))
+                .forEach(ScratchDirectory::delete);
         scratch.given("state");
+    }
+
+    /** Gives the new host a configuration from the recovery sheet, and a daemon. */
+    void prepareNewHost() {
+        configuration.startFromTheSheet();
+        startDaemon();
     }
 
     /** Restores the lost cluster as the new primary, starts it, and shows the command. */
     void takeOver(DemoOutput output, List<String> options) {
-        List<String> arguments = new ArrayList<>(List.of("--to", RESTORED, "--take-over", "--yes", "--port", Integer.toString(server().choosePort())));
+        List<String> arguments = new ArrayList<>(
+                List.of("--to", RESTORED, "--take-over", "--yes", "--port", Integer.toString(server().choosePort())));
         arguments.addAll(options);
         output.quote(show(output, "restore", arguments.toArray(String[]::new)), "recovered ");
     }
@@ -232,9 +269,18 @@ final class DemoCluster implements AutoCloseable {
     /** Says where the files are and how to look at the repository, if the user asked to keep them. */
     void tellWhatIsKept(DemoOutput output) {
         if (isKept()) {
-            output.title(fill("Kept in %s: %s, repository/, restored/, log/. Look with", directory(), DemoConfiguration.FILE));
-            output.say(scratch.account().command(List.of(product.launcher().toString(), "info", "--config", product.configuration().toString()))
-                    .stream().map(ShellWord::of).collect(Collectors.joining(" ")));
+            output.title(fill(
+                    "Kept in %s: %s, repository/, restored/, log/. Look with", directory(), DemoConfiguration.FILE));
+            output.say(scratch
+                    .account()
+                    .command(List.of(
+                            product.launcher().toString(),
+                            "info",
+                            "--config",
+                            product.configuration().toString()))
+                    .stream()
+                    .map(ShellWord::of)
+                    .collect(Collectors.joining(" ")));
         }
     }
 
@@ -249,7 +295,8 @@ final class DemoCluster implements AutoCloseable {
     @Override
     public void close() {
         try {
-            CompletableFuture.runAsync(this::cleanUp, work -> new Thread(work, "demo-clean-up").start()).join();
+            CompletableFuture.runAsync(this::cleanUp, work -> new Thread(work, "demo-clean-up").start())
+                    .join();
         } catch (CompletionException e) {
             throw new PostgresFailed("cannot clean up " + directory(), e.getCause());
         }
@@ -259,6 +306,7 @@ final class DemoCluster implements AutoCloseable {
         try {
             dataDirectories().forEach(data -> serverOn(data).stopWithItsCommands());
         } finally {
+            stopDaemon();
             programs.killAll();
             if (!isKept()) {
                 scratch.close();
@@ -272,7 +320,8 @@ final class DemoCluster implements AutoCloseable {
         if (server != null) {
             all.add(server.dataDirectory());
         }
-        try (Stream<Path> files = Files.find(directory().resolve("work"), 3, (file, attributes) -> file.endsWith("PG_VERSION"))) {
+        try (Stream<Path> files =
+                Files.find(directory().resolve("work"), 3, (file, attributes) -> file.endsWith("PG_VERSION"))) {
             files.forEach(file -> all.add(file.resolveSibling(".").normalize()));
         } catch (IOException | UncheckedIOException changing) {
             // The server that is known must be stopped nevertheless.

@@ -4,8 +4,11 @@ import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
 
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -73,20 +76,30 @@ final class DemoConfiguration {
         write();
     }
 
-    /** The demo has no daemon, which would outlive it. What Tidemark remembers stays out of the user's home. */
+    /** The demo starts its daemon itself, because one in the background would outlive it. What Tidemark remembers stays out of the user's home. */
     private void write() {
-        String yaml = fill("""
+        String yaml = fill(
+                """
                 cluster:
                   harbour:
                 %srepository:
                   %s
-                daemon: { start: never }
+                daemon: { start: never, metrics: "off" }
                 keys:
                   memory: %s/state
                 %s%s""",
-                lines("    ", cluster), repository, scratch.root(), lines("  ", keys),
+                lines("    ", cluster),
+                repository,
+                scratch.root(),
+                lines("  ", keys),
                 providers.isEmpty() ? "" : "  provider:\n" + lines("    ", providers));
-        scratch.readableFile(FILE, yaml.getBytes(StandardCharsets.UTF_8));
+        try {
+            // The daemon and the server's commands may read the file at any moment.
+            Path written = scratch.readableFile(FILE + ".new", yaml.getBytes(StandardCharsets.UTF_8));
+            Files.move(written, written.resolveSibling(FILE), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new PostgresFailed("cannot write " + FILE + " in " + scratch.root(), e);
+        }
     }
 
     private static String lines(String indentation, Map<String, String> settings) {

@@ -73,7 +73,10 @@ final class DemoOutput {
     /** Prints those lines of a command's output that begin with a match of the regular expression, without their indentation. */
     void quote(String output, String beginning) {
         Pattern wanted = Pattern.compile(beginning);
-        output.lines().map(String::strip).filter(line -> wanted.matcher(line).lookingAt()).forEach(this::quote);
+        output.lines()
+                .map(String::strip)
+                .filter(line -> wanted.matcher(line).lookingAt())
+                .forEach(this::quote);
     }
 
     /**
@@ -83,7 +86,12 @@ final class DemoOutput {
      */
     void compare(List<TableState> expected, List<TableState> found) {
         for (TableState was : expected) {
-            say(fill("%-24s %6s rows, sha256 %s…, %s", was.table(), count(was.rows()), was.shortDigest(), found.contains(was) ? "the same" : "NOT the same"));
+            say(fill(
+                    "%-24s %6s rows, sha256 %s…, %s",
+                    was.table(),
+                    count(was.rows()),
+                    was.shortDigest(),
+                    found.contains(was) ? "the same" : "NOT the same"));
         }
         if (!found.equals(expected)) {
             throw new IntegrityFailed("the rows are not what they were: " + found + " instead of " + expected);

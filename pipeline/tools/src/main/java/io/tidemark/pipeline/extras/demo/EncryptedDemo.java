@@ -34,7 +34,8 @@ final class EncryptedDemo {
         output.say(SimulatedServer.NOTICE);
         output.chapter("A harbour's books, and a repository");
         cluster.initialize(archive);
-        EncryptedDemoFiles files = new EncryptedDemoFiles(cluster, new SimulatedPgTde(newRing(OLD_RING, OLD_KEY), OLD_KEY, cluster.random()));
+        EncryptedDemoFiles files = new EncryptedDemoFiles(
+                cluster, new SimulatedPgTde(newRing(OLD_RING, OLD_KEY), OLD_KEY, cluster.random()));
         cluster.useDirectory();
         cluster.init(output);
         cluster.start();
@@ -46,8 +47,9 @@ final class EncryptedDemo {
         output.chapter("The fire");
         cluster.loseHost();
         ScratchDirectory.delete(cluster.directory().resolve(OLD_RING));
-        cluster.configuration().startFromTheSheet();
-        output.say("The data directory is gone, and so is pg_tde's principal key. The repository and the recovery key are left.");
+        cluster.prepareNewHost();
+        output.say(
+                "The data directory is gone, and so is pg_tde's principal key. The repository and the recovery key are left.");
 
         restore(files);
         output.compare(before, cluster.ask(HarbourData::states));
@@ -61,7 +63,8 @@ final class EncryptedDemo {
 
     private void backUp(EncryptedDemoFiles files) {
         output.chapter("A base backup: decrypted in memory, checked, compressed, encrypted again");
-        output.say(fill("%d files of tables and indexes, and all WAL, are encrypted now.", files.encrypt(output.now())));
+        output.say(
+                fill("%d files of tables and indexes, and all WAL, are encrypted now.", files.encrypt(output.now())));
         output.quote(cluster.show(output, "tde", "keys", "data/pg_tde"));
         output.quote(cluster.show(output, "backup", "--from-directory", "data"), "files |pg_tde ");
     }
@@ -87,7 +90,17 @@ final class EncryptedDemo {
         output.chapter("The restore, under a new principal key");
         Path ring = newRing("new-principal-keys.ring", NEW_KEY);
         cluster.configuration().provider("ring", "{ file: " + ring + " }");
-        output.quote(cluster.show(output, "restore", "--to", DemoCluster.RESTORED, "--name", RESTORE_POINT, "--principal-key", "ring:" + NEW_KEY), "restored ");
+        output.quote(
+                cluster.show(
+                        output,
+                        "restore",
+                        "--to",
+                        DemoCluster.RESTORED,
+                        "--name",
+                        RESTORE_POINT,
+                        "--principal-key",
+                        "ring:" + NEW_KEY),
+                "restored ");
         output.quote(cluster.show(output, "tde", "keys", "restored/pg_tde"));
         files.requireNothingPlain();
         output.say("No name of a ship can be read in any file of its tables, nor in the repository.");

@@ -94,7 +94,8 @@ final class EncryptedDemoFiles {
             try {
                 byte[] plain = Files.readAllBytes(shipped.resolve(name.toString()));
                 Path file = cluster.scratch().givenFile("raw/" + name, old.wal(data(), name, plain));
-                DemoCluster.said("archive-push of " + name, cluster.product().in(data()).run("archive-push", file.toString()));
+                DemoCluster.said(
+                        "archive-push of " + name, cluster.product().in(data()).run("archive-push", file.toString()));
                 Files.delete(shipped.resolve(name.toString()));
             } catch (IOException e) {
                 throw new PostgresFailed("cannot read " + shipped.resolve(name.toString()), e);
@@ -157,7 +158,8 @@ final class EncryptedDemoFiles {
         String fetch = shell(restoreCommand());
         String read = cluster.product().launcher() + " tde --config "
                 + cluster.product().configuration();
-        Path script = cluster.scratch().readableFile("read-as-pg_tde", fill("""
+        Path script = cluster.scratch()
+                .readableFile("read-as-pg_tde", fill("""
                 %1$s || exit
                 case $1 in *.*) exit 0 ;; esac
                 %2$s decrypt-wal "$2" --name "$1" --pg-tde pg_tde --output "$2.plain" && mv "$2.plain" "$2" || exit 205

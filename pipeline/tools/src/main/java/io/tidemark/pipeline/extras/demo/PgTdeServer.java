@@ -13,7 +13,8 @@ import java.util.Map;
 
 /** A PostgreSQL with pg_tde that the user has installed. It runs on a scratch cluster, and talks to the KMS itself. */
 final class PgTdeServer implements EncryptedServer {
-    private static final String HINT = "--pg-bin names the directory bin of a PostgreSQL 17 with pg_tde; without it, the demo simulates pg_tde";
+    private static final String HINT =
+            "--pg-bin names the directory bin of a PostgreSQL 17 with pg_tde; without it, the demo simulates pg_tde";
 
     private final DemoCluster cluster;
     private final DemoOutput output;
@@ -25,8 +26,14 @@ final class PgTdeServer implements EncryptedServer {
         this.output = output;
         this.installation = programs.resolve("..").normalize();
         List<String> test = List.of("test", "-x", programs.resolve("postgres").toString());
-        if (!programs.endsWith("bin") || !cluster.programs().run(test, cluster.directory(), Duration.ofMinutes(1)).succeeded()) {
-            throw new UsageError(programs + " is not a directory bin with a postgres that user " + cluster.scratch().account().uid() + " can run", HINT);
+        if (!programs.endsWith("bin")
+                || !cluster.programs()
+                        .run(test, cluster.directory(), Duration.ofMinutes(1))
+                        .succeeded()) {
+            throw new UsageError(
+                    programs + " is not a directory bin with a postgres that user "
+                            + cluster.scratch().account().uid() + " can run",
+                    HINT);
         }
     }
 
@@ -37,7 +44,8 @@ final class PgTdeServer implements EncryptedServer {
         // There is no repository yet.
         server.configure(Map.of("archive_mode", "off"));
         server.start();
-        if (cluster.ask(data -> data.text("SELECT count(*) FROM pg_available_extensions WHERE name = 'pg_tde'")).equals("0")) {
+        if (cluster.ask(data -> data.text("SELECT count(*) FROM pg_available_extensions WHERE name = 'pg_tde'"))
+                .equals("0")) {
             throw new UsageError("the PostgreSQL in " + installation + " has no extension pg_tde", HINT);
         }
         server.stop();
@@ -50,11 +58,15 @@ final class PgTdeServer implements EncryptedServer {
         cluster.server().start();
         cluster.write(data -> {
             data.execute("CREATE EXTENSION pg_tde");
-            data.execute(fill("SELECT pg_tde_add_global_key_provider_kmip('kms', '%s', %d, '%s', '%s', '%s')", kms.host(), kms.port(), kms.certPath(), kms.keyPath(), kms.caPath()));
+            data.execute(fill(
+                    "SELECT pg_tde_add_global_key_provider_kmip('kms', '%s', %d, '%s', '%s', '%s')",
+                    kms.host(), kms.port(), kms.certPath(), kms.keyPath(), kms.caPath()));
         });
         setKey(FIRST_KEY);
         cluster.server().stop();
-        cluster.server().configure(Map.of("pg_tde.wal_encrypt", "on", "default_table_access_method", "tde_heap", "archive_mode", "on"));
+        cluster.server()
+                .configure(Map.of(
+                        "pg_tde.wal_encrypt", "on", "default_table_access_method", "tde_heap", "archive_mode", "on"));
     }
 
     private void setKey(String name) {
@@ -88,7 +100,8 @@ final class PgTdeServer implements EncryptedServer {
     }
 
     private void requireEncryption() {
-        String sql = "SELECT bool_and(pg_tde_is_encrypted(relid)) AND current_setting('pg_tde.wal_encrypt')::bool FROM pg_stat_user_tables";
+        String sql =
+                "SELECT bool_and(pg_tde_is_encrypted(relid)) AND current_setting('pg_tde.wal_encrypt')::bool FROM pg_stat_user_tables";
         if (!"t".equals(cluster.ask(data -> data.text(sql)))) {
             throw new IntegrityFailed("pg_tde does not encrypt all tables and the WAL of the demo's server");
         }

@@ -54,7 +54,11 @@ public final class SimulatedPgTde {
      * @param principalKey the name of the key in it that wraps all other keys
      */
     public SimulatedPgTde(Path keyRing, String principalKey, SecureRandom random) {
-        this(keyRing, principalKey, random, new ProviderFile.Provider(-1, PROVIDER, new ProviderFile.FileOptions(keyRing.toString())));
+        this(
+                keyRing,
+                principalKey,
+                random,
+                new ProviderFile.Provider(-1, PROVIDER, new ProviderFile.FileOptions(keyRing.toString())));
     }
 
     /** @param provider where pg_tde's files say that the principal key is. The key ring has a copy of it. */
@@ -88,7 +92,7 @@ public final class SimulatedPgTde {
         try (SecretBytes principal = principal()) {
             Files.createDirectory(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            
+
             write(
                     directory,
                     "1664_providers",

@@ -34,7 +34,8 @@ final class SimulatedServer implements EncryptedServer {
     @Override
     public void create() {
         cluster.initialize(archive);
-        output.say(NOTICE + " For the real one: --pg-bin DIR");
+        output.say(NOTICE);
+        output.say("If you have a PostgreSQL with pg_tde, name its programs with --pg-bin DIR.");
     }
 
     @Override
@@ -45,7 +46,9 @@ final class SimulatedServer implements EncryptedServer {
         try (SecretBytes key = SecretBytes.copyOf(Files.readAllBytes(revealed))) {
             Files.delete(revealed);
             Path ring = cluster.scratch().givenFile("work/simulation.ring", KeyRing.record(FIRST_KEY, key));
-            files = new EncryptedDemoFiles(cluster, new SimulatedPgTde(ring, FIRST_KEY, cluster.random(), new ProviderFile.Provider(-1, "kms", kms)));
+            files = new EncryptedDemoFiles(
+                    cluster,
+                    new SimulatedPgTde(ring, FIRST_KEY, cluster.random(), new ProviderFile.Provider(-1, "kms", kms)));
         } catch (IOException e) {
             throw new PostgresFailed("cannot read " + revealed, e);
         }
@@ -76,7 +79,8 @@ final class SimulatedServer implements EncryptedServer {
     @Override
     public void recover(Path ring, String key, List<String> options) {
         ScratchDirectory.delete(cluster.directory().resolve("work/simulation.ring"));
-        String[] arguments = Stream.concat(Stream.of("--to", DemoCluster.RESTORED), options.stream()).toArray(String[]::new);
+        String[] arguments = Stream.concat(Stream.of("--to", DemoCluster.RESTORED), options.stream())
+                .toArray(String[]::new);
         output.quote(cluster.show(output, "restore", arguments), "restored ");
         files().recover(ring, key);
     }

@@ -56,7 +56,8 @@ final class StackDemo {
         output.compare(last, cluster.ask(HarbourData::states));
         output.verdict("Every row is back without the KMS.");
         if (cluster.isKept()) {
-            output.title("Kept in " + cluster.directory() + ": tidemark.yaml, s3/, kms/, restored/, log/. The servers are stopped.");
+            output.title("Kept in " + cluster.directory()
+                    + ": tidemark.yaml, s3/, kms/, restored/, log/. The servers are stopped.");
         }
     }
 
@@ -65,7 +66,11 @@ final class StackDemo {
         buckets.create(BUCKET);
         DemoConfiguration configuration = cluster.configuration();
         configuration.repository("bucket", servers.repository(BUCKET));
-        configuration.provider("kms", fill("{ kmip: { hosts: [ \"%s:%d\" ], certificate: %s, key: %s, trust: %s } }", kms.host(), kms.port(), kms.certPath(), kms.keyPath(), kms.caPath()));
+        configuration.provider(
+                "kms",
+                fill(
+                        "{ kmip: { hosts: [ \"%s:%d\" ], certificate: %s, key: %s, trust: %s } }",
+                        kms.host(), kms.port(), kms.certPath(), kms.keyPath(), kms.caPath()));
         configuration.repositoryKey("{ provider: kms, key: tidemark-harbour }");
         server.useKeyAt(kms);
         cluster.init(output, "--create-keys");
@@ -76,14 +81,16 @@ final class StackDemo {
 
     private void rotate() {
         output.chapter("Rotate keys while the server works");
-        output.quote(cluster.show(output, "keys", "rotate"), "");
+        output.quote(cluster.show(output, "keys", "rotate"), "keyset ");
         server.rotatePrincipalKey();
         cluster.write(data -> {
             data.portCalls(CALLS_AFTER);
             data.corrections(7);
         });
         server.archiveEverything();
-        output.say(fill("%s more ships come in. Their WAL is archived under the new key; no new backup is needed.", count(CALLS_AFTER)));
+        output.say(fill(
+                "%s more ships come in. Their WAL is archived under the new key; no new backup is needed.",
+                count(CALLS_AFTER)));
     }
 
     /** A search that can find nothing would prove nothing, so it first looks into a bucket that has the text. */
@@ -91,7 +98,10 @@ final class StackDemo {
         String name = cluster.ask(data -> data.text("SELECT name FROM ship WHERE id = 1"));
         output.chapter("Search the bucket for the name of a ship, \"" + name + "\"");
         buckets.create("exports");
-        buckets.put("exports", "ships.txt", cluster.ask(data -> data.text("SELECT string_agg(ship::text, E'\\n') FROM ship")));
+        buckets.put(
+                "exports",
+                "ships.txt",
+                cluster.ask(data -> data.text("SELECT string_agg(ship::text, E'\\n') FROM ship")));
         if (buckets.search("exports", name).matches().isEmpty()) {
             throw new IntegrityFailed("the demo's search does not find \"" + name + "\" in a plain export");
         }
@@ -99,7 +109,9 @@ final class StackDemo {
         if (!backups.matches().isEmpty()) {
             throw new IntegrityFailed("\"" + name + "\" can be read in the bucket, in " + backups.matches());
         }
-        output.say(fill("It is in a plain export of the table, and in none of Tidemark's %d objects (%s).", backups.objects(), mebibytes(backups.bytes())));
+        output.say(fill(
+                "It is in a plain export of the table, and in none of Tidemark's %d objects (%s).",
+                backups.objects(), mebibytes(backups.bytes())));
     }
 
     private void loseKmsAndHost() {
@@ -109,7 +121,8 @@ final class StackDemo {
         output.command("tidemark restore", List.of("--to", DemoCluster.RESTORED));
         Programs.Outcome refused = cluster.product().run("restore", "--to", DemoCluster.RESTORED);
         if (refused.exit() != EXIT_WITHOUT_KEYS) {
-            throw new PostgresFailed("without a key, the restore ended with exit code " + refused.exit() + "\n" + refused.said());
+            throw new PostgresFailed(
+                    "without a key, the restore ended with exit code " + refused.exit() + "\n" + refused.said());
         }
         output.say("It refuses with exit code " + refused.exit() + ": without a key, the bucket is of no use.");
     }
@@ -117,7 +130,7 @@ final class StackDemo {
     private void restore() {
         output.chapter("Restore with the recovery key from the safe, under a new principal key");
         Path ring = cluster.directory().resolve("safe/keyring");
-        cluster.configuration().startFromTheSheet();
+        cluster.prepareNewHost();
         cluster.configuration().provider("keyring", "{ file: " + ring + " }");
         server.recover(ring, NEW_KEY, List.of("--principal-key", "keyring:" + NEW_KEY, "--create-principal-key"));
     }

@@ -40,15 +40,21 @@ final class StackPrograms {
         this.output = output;
         this.fetched = cluster.scratch().given("fetched");
         // The package managers need the user's proxies and mirrors.
-        this.programs = cluster.programs().with(System.getenv()).with(Map.of("TMPDIR", fetched.toString(), "PYTHONDONTWRITEBYTECODE", "1"));
-        this.foundMinio = SearchPath.find(MinioProcess.PROGRAM).filter(this::canRun).orElse(null);
-        this.foundPython = SearchPath.find("pykmip-server").flatMap(this::pythonOf).orElse(null);
+        this.programs = cluster.programs()
+                .with(System.getenv())
+                .with(Map.of("TMPDIR", fetched.toString(), "PYTHONDONTWRITEBYTECODE", "1"));
+        this.foundMinio =
+                SearchPath.find(MinioProcess.PROGRAM).filter(this::canRun).orElse(null);
+        this.foundPython =
+                SearchPath.find("pykmip-server").flatMap(this::pythonOf).orElse(null);
     }
 
     /** A virtual environment has its Python beside the program. After {@code pip install --user}, it is the one on the PATH. */
     private Optional<Path> pythonOf(Path server) {
         try {
-            return Stream.concat(Stream.of(server.toRealPath().resolveSibling("python3")), SearchPath.find("python3").stream())
+            return Stream.concat(
+                            Stream.of(server.toRealPath().resolveSibling("python3")),
+                            SearchPath.find("python3").stream())
                     .filter(python -> runs(withHome(python, "-c", "import kmip.services.server.server")))
                     .findFirst();
         } catch (IOException e) {
@@ -79,21 +85,32 @@ final class StackPrograms {
     }
 
     private String basePython() {
-        return installer.python().orElseThrow(() -> lacking("a KMIP server", "pykmip-server", "a python3 with venv", "python3-venv"));
+        return installer
+                .python()
+                .orElseThrow(() -> lacking("a KMIP server", "pykmip-server", "a python3 with venv", "python3-venv"));
     }
 
     private UsageError lacking(String server, String program, String fetcher, String packaged) {
         return new UsageError(
-                fill("the demo needs %s, and the PATH has neither %s nor %s that user %d can run", server, program, fetcher, cluster.scratch().account().uid()),
+                fill(
+                        "the demo needs %s, and the PATH has neither %s nor %s that user %d can run",
+                        server, program, fetcher, cluster.scratch().account().uid()),
                 fill("install %s, or %s, with which the demo fetches it", program, packaged));
     }
 
     void fetchMissing() {
         if (foundMinio == null) {
-            fetch(MinioProcess.PACKAGE, () -> installer.withMicromamba(fetched.resolve("minio"), cluster.scratch().given("fetched/downloads"), MinioProcess.PACKAGE));
+            fetch(
+                    MinioProcess.PACKAGE,
+                    () -> installer.withMicromamba(
+                            fetched.resolve("minio"),
+                            cluster.scratch().given("fetched/downloads"),
+                            MinioProcess.PACKAGE));
         }
         if (foundPython == null) {
-            fetch(PyKmipProcess.PACKAGES.get(0), () -> installer.withPip(basePython(), fetched.resolve("pykmip"), PyKmipProcess.PACKAGES));
+            fetch(
+                    PyKmipProcess.PACKAGES.get(0),
+                    () -> installer.withPip(basePython(), fetched.resolve("pykmip"), PyKmipProcess.PACKAGES));
         }
     }
 
@@ -101,7 +118,9 @@ final class StackPrograms {
         output.say("Fetching " + packaged + " …");
         if (!installs.getAsBoolean()) {
             output.quote(lastOutput);
-            throw new UsageError("cannot fetch " + packaged + "; the package manager's output is above", "put minio and pykmip-server on the PATH, and the demo fetches nothing");
+            throw new UsageError(
+                    "cannot fetch " + packaged + "; the package manager's output is above",
+                    "put minio and pykmip-server on the PATH, and the demo fetches nothing");
         }
     }
 
@@ -118,7 +137,11 @@ final class StackPrograms {
     /** Python finds the user's own packages through the home directory. PyKMIP leaves temporary files when it is killed. */
     private List<String> withHome(Path python, String... arguments) {
         return Stream.concat(
-                        Stream.of("env", "HOME=" + System.getenv().getOrDefault("HOME", "/"), "TMPDIR=" + cluster.directory().resolve("work"), python.toString()),
+                        Stream.of(
+                                "env",
+                                "HOME=" + System.getenv().getOrDefault("HOME", "/"),
+                                "TMPDIR=" + cluster.directory().resolve("work"),
+                                python.toString()),
                         Stream.of(arguments))
                 .toList();
     }
@@ -129,7 +152,8 @@ final class StackPrograms {
 
     /** With {@code env} before it, a missing program gives an exit code instead of an exception. */
     private boolean runs(List<String> command) {
-        Programs.Outcome outcome = programs.run(Stream.concat(Stream.of("env"), command.stream()).toList(), fetched, LIMIT);
+        Programs.Outcome outcome =
+                programs.run(Stream.concat(Stream.of("env"), command.stream()).toList(), fetched, LIMIT);
         lastOutput = outcome.said();
         return outcome.succeeded();
     }

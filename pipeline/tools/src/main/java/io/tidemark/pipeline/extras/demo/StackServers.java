@@ -41,7 +41,8 @@ final class StackServers implements AutoCloseable {
         DemoCertificates.Issued client = certificates.forClient("harbour");
         Path directory = scratch.given("kms");
         int port = ChildServer.freePort();
-        PyKmipProcess.ServerFiles files = new PyKmipProcess.ServerFiles(own.certificate(), own.key(), certificates.authority(), directory.resolve("keys.sqlite"));
+        PyKmipProcess.ServerFiles files = new PyKmipProcess.ServerFiles(
+                own.certificate(), own.key(), certificates.authority(), directory.resolve("keys.sqlite"));
         try {
             ChildServer started = PyKmipProcess.of(scratch.account().command(python), directory, port, files);
             kms = started;
@@ -49,8 +50,14 @@ final class StackServers implements AutoCloseable {
         } catch (UncheckedIOException e) {
             throw new KeysFailed(notStarted("PyKMIP", e), e);
         }
-        output.say(fill("PyKMIP, a KMIP server, listens on %s:%d and wants a client certificate.", PyKmipProcess.HOST, port));
-        return new ProviderFile.KmipOptions(PyKmipProcess.HOST, port, client.certificate().toString(), client.key().toString(), certificates.authority().toString());
+        output.say(fill(
+                "PyKMIP, a KMIP server, listens on %s:%d and wants a client certificate.", PyKmipProcess.HOST, port));
+        return new ProviderFile.KmipOptions(
+                PyKmipProcess.HOST,
+                port,
+                client.certificate().toString(),
+                client.key().toString(),
+                certificates.authority().toString());
     }
 
     /** Starts MinIO, and returns a client for it, which the caller closes. */
@@ -59,7 +66,8 @@ final class StackServers implements AutoCloseable {
         scratch.givenFile("s3.id", ACCESS_KEY.getBytes(StandardCharsets.UTF_8));
         scratch.givenFile("s3.secret", secret.getBytes(StandardCharsets.UTF_8));
         s3Port = ChildServer.freePort();
-        ChildServer started = MinioProcess.of(scratch.account().command(minio), scratch.given("s3"), s3Port, ACCESS_KEY, secret);
+        ChildServer started =
+                MinioProcess.of(scratch.account().command(minio), scratch.given("s3"), s3Port, ACCESS_KEY, secret);
         s3 = started;
         try {
             started.start();
@@ -73,7 +81,8 @@ final class StackServers implements AutoCloseable {
     /** Prints why a server did not start, and returns the message of the error. */
     private String notStarted(String server, UncheckedIOException failure) {
         if (!Thread.currentThread().isInterrupted()) {
-            output.quote(String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
+            output.quote(String.valueOf(
+                    Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
         }
         return server + " did not start; its output is above";
     }
@@ -84,7 +93,9 @@ final class StackServers implements AutoCloseable {
 
     /** Returns the settings of a repository in a bucket of the S3 server. */
     String repository(String bucket) {
-        return fill("{ s3: { bucket: %s, endpoint: \"%s\", region: %s, access-key: \"file:%4$s/s3.id\", secret-key: \"file:%4$s/s3.secret\" } }", bucket, endpoint(), DemoBuckets.REGION, scratch.root());
+        return fill(
+                "{ s3: { bucket: %s, endpoint: \"%s\", region: %s, access-key: \"file:%4$s/s3.id\", secret-key: \"file:%4$s/s3.secret\" } }",
+                bucket, endpoint(), DemoBuckets.REGION, scratch.root());
     }
 
     void killKms() {

@@ -24,7 +24,8 @@ final class UndoDemo {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     /** Finds the transaction that has deleted rows in the output of {@code wal find}. */
-    private static final Pattern DELETION = Pattern.compile("(?m)^.* ([0-9]+) +postgres\\.public\\.cargo: [0-9]+ deleted$");
+    private static final Pattern DELETION =
+            Pattern.compile("(?m)^.* ([0-9]+) +postgres\\.public\\.cargo: [0-9]+ deleted$");
 
     private final DemoCluster cluster;
     private final DemoOutput output;
@@ -56,7 +57,10 @@ final class UndoDemo {
         output.chapter("Bring it back");
         cluster.takeOver(output, List.of());
         output.compare(last, cluster.ask(HarbourData::states));
-        output.verdict(psql.isPresent() ? "Every row is back." : "Every row is back: the deleted ones in the copy, all others on the new host.");
+        output.verdict(
+                psql.isPresent()
+                        ? "Every row is back."
+                        : "Every row is back: the deleted ones in the copy, all others on the new host.");
         cluster.tellWhatIsKept(output);
     }
 
@@ -85,7 +89,9 @@ final class UndoDemo {
             long deleted = data.change(MISTAKE);
             data.portCalls(CALLS_AFTER);
             data.archiveEverything();
-            output.say(fill("%s rows are gone. Nobody notices, and %s more ships come in with their cargo.", count(deleted), count(CALLS_AFTER)));
+            output.say(fill(
+                    "%s rows are gone. Nobody notices, and %s more ships come in with their cargo.",
+                    count(deleted), count(CALLS_AFTER)));
         });
     }
 
@@ -104,12 +110,16 @@ final class UndoDemo {
 
     /** Debian has a {@code psql} that only fails if no client is installed, and the servers' account may not be able to run root's. */
     private Optional<Path> psql() {
-        return SearchPath.find("psql").filter(psql -> cluster.programs().run(List.of(psql.toString(), "--version"), cluster.directory(), LIMIT).succeeded());
+        return SearchPath.find("psql")
+                .filter(psql -> cluster.programs()
+                        .run(List.of(psql.toString(), "--version"), cluster.directory(), LIMIT)
+                        .succeeded());
     }
 
     private void undo(String transaction, Path psql) {
         output.chapter("Undo it, and keep the later work");
-        output.quote(cluster.show(output, "extract", "--undo", "--xid", transaction, "--out", SCRIPT), "public\\.cargo: ");
+        output.quote(
+                cluster.show(output, "extract", "--undo", "--xid", transaction, "--out", SCRIPT), "public\\.cargo: ");
         output.command("psql", List.of("-X", "-f", SCRIPT));
         List<String> command = List.of(psql.toString(), "-X", "-f", SCRIPT, "-d", cluster.connection());
         DemoCluster.said("psql", cluster.programs().run(command, cluster.directory(), LIMIT));
@@ -120,7 +130,19 @@ final class UndoDemo {
         output.chapter("Get the rows back in a copy (with psql on the PATH, the demo undoes the DELETE in place)");
         PostgresServer copy = cluster.serverOn(cluster.directory().resolve("work/copy"));
         String port = Integer.toString(copy.choosePort());
-        output.quote(cluster.show(output, "restore", "--to", "work/copy", "--before", "delete from cargo", "--start", "--yes", "--port", port), "recovered ");
+        output.quote(
+                cluster.show(
+                        output,
+                        "restore",
+                        "--to",
+                        "work/copy",
+                        "--before",
+                        "delete from cargo",
+                        "--start",
+                        "--yes",
+                        "--port",
+                        port),
+                "recovered ");
         TableState cargo = HarbourData.ask(copy, UndoDemo::earlierCargo);
         copy.stopWithItsCommands();
         return cargo;
@@ -132,7 +154,7 @@ final class UndoDemo {
         cluster.write(HarbourData::archiveEverything);
         List<TableState> last = cluster.ask(HarbourData::states);
         cluster.loseHost();
-        cluster.configuration().startFromTheSheet();
+        cluster.prepareNewHost();
         output.say("The server, its files and its key are gone. The repository and the recovery key are left.");
         return last;
     }

@@ -39,7 +39,8 @@ public final class ChildServer {
         this(command, environment, ports, log, null);
     }
 
-    private ChildServer(List<String> command, Map<String, String> environment, List<Integer> ports, Path log, @Nullable Path home) {
+    private ChildServer(
+            List<String> command, Map<String, String> environment, List<Integer> ports, Path log, @Nullable Path home) {
         this.home = home;
         this.command = List.copyOf(command);
         this.environment = Map.copyOf(environment);
@@ -88,7 +89,9 @@ public final class ChildServer {
 
     private void awaitPort(int port, Process started) throws IOException {
         for (int twentieths = 0; !listens(port); twentieths++) {
-            if (twentieths > TWENTIETHS || !started.isAlive() || Thread.currentThread().isInterrupted()) {
+            if (twentieths > TWENTIETHS
+                    || !started.isAlive()
+                    || Thread.currentThread().isInterrupted()) {
                 kill();
                 throw new IOException("nothing listens on port " + port + "; the server says\n" + lastLog());
             }

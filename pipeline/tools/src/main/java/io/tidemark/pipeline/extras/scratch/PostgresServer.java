@@ -177,7 +177,11 @@ public final class PostgresServer implements AutoCloseable {
 
     private Optional<ProcessHandle> postmaster() {
         try (Stream<String> lines = Files.lines(dataDirectory.resolve("postmaster.pid"), StandardCharsets.ISO_8859_1)) {
-            return lines.limit(1).filter(line -> line.matches("[0-9]+")).findFirst().map(Long::parseLong).flatMap(ProcessHandle::of);
+            return lines.limit(1)
+                    .filter(line -> line.matches("[0-9]+"))
+                    .findFirst()
+                    .map(Long::parseLong)
+                    .flatMap(ProcessHandle::of);
         } catch (IOException stopped) {
             return Optional.empty();
         }

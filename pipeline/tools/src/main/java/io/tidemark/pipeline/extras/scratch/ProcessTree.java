@@ -40,7 +40,8 @@ public final class ProcessTree {
     /** Kills all of them, as {@code kill -9} does, and waits until they have ended. */
     public void kill() {
         List<ProcessHandle> all = Stream.concat(Stream.of(top), descendants.stream())
-                .flatMap(process -> process.isAlive() ? Stream.concat(Stream.of(process), process.descendants()) : Stream.empty())
+                .flatMap(process ->
+                        process.isAlive() ? Stream.concat(Stream.of(process), process.descendants()) : Stream.empty())
                 .distinct()
                 .toList();
         all.forEach(ProcessHandle::destroyForcibly);

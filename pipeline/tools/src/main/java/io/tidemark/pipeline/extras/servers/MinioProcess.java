@@ -23,14 +23,25 @@ public final class MinioProcess {
      */
     public static ChildServer of(List<String> program, Path directory, int port, String accessKey, String secretKey) {
         List<String> command = new ArrayList<>(program);
-        command.addAll(List.of("server", "--quiet", "--address", "127.0.0.1:" + port, directory.resolve("data").toString()));
+        command.addAll(List.of(
+                "server",
+                "--quiet",
+                "--address",
+                "127.0.0.1:" + port,
+                directory.resolve("data").toString()));
         Map<String, String> environment = Map.of(
-                "HOME", directory.toString(),
-                "MINIO_ROOT_USER", accessKey,
-                "MINIO_ROOT_PASSWORD", secretKey,
+                "HOME",
+                directory.toString(),
+                "MINIO_ROOT_USER",
+                accessKey,
+                "MINIO_ROOT_PASSWORD",
+                secretKey,
                 // The console would listen on all addresses, and the search for updates would call MinIO's makers.
-                "MINIO_BROWSER", "off",
-                "MINIO_UPDATE", "off");
-        return new ChildServer(command, environment, List.of(port), directory.resolve("minio.log")).isolatedIn(directory);
+                "MINIO_BROWSER",
+                "off",
+                "MINIO_UPDATE",
+                "off");
+        return new ChildServer(command, environment, List.of(port), directory.resolve("minio.log"))
+                .isolatedIn(directory);
     }
 }

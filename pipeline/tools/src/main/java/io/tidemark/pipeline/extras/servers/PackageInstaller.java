@@ -55,7 +55,13 @@ public final class PackageInstaller {
     /** Makes a virtual environment with these packages. Returns whether that has succeeded. */
     public boolean withPip(String python, Path environment, List<String> packages) {
         List<String> install = new ArrayList<>(List.of(
-                interpreterIn(environment).toString(), "-m", "pip", "install", "-q", "--disable-pip-version-check", "--no-cache-dir"));
+                interpreterIn(environment).toString(),
+                "-m",
+                "pip",
+                "install",
+                "-q",
+                "--disable-pip-version-check",
+                "--no-cache-dir"));
         install.addAll(packages);
         return runs.test(List.of(python, "-m", "venv", environment.toString())) && runs.test(install);
     }

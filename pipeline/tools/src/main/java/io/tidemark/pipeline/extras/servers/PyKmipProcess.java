@@ -57,13 +57,16 @@ public final class PyKmipProcess {
             throw new UncheckedIOException(e);
         }
         List<String> command = new ArrayList<>(python);
-        command.addAll(List.of(script.toString(), "--config_path=" + directory.resolve(SETTINGS), "--log_path=/dev/null"));
+        command.addAll(
+                List.of(script.toString(), "--config_path=" + directory.resolve(SETTINGS), "--log_path=/dev/null"));
         return new ChildServer(command, Map.of("PYTHONDONTWRITEBYTECODE", "1"), List.of(port), directory.resolve(LOG))
                 .isolatedIn(directory);
     }
 
     private static String settings(Path directory, int port, ServerFiles files) {
-        return String.format(Locale.ROOT, """
+        return String.format(
+                Locale.ROOT,
+                """
                 [server]
                 hostname=%s
                 port=%d
@@ -75,6 +78,13 @@ public final class PyKmipProcess {
                 enable_tls_client_auth=True
                 logging_level=INFO
                 database_path=%s
-                """, HOST, port, files.certificate(), files.key(), files.authority(), directory.resolve("policy"), files.database());
+                """,
+                HOST,
+                port,
+                files.certificate(),
+                files.key(),
+                files.authority(),
+                directory.resolve("policy"),
+                files.database());
     }
 }

@@ -25,7 +25,15 @@ final class DemoOutputTest {
         story.quote("\ndone\n");
         story.quote("backup 1\n  files 3\n  took 2 files ", "files ");
 
-        assertThat(lines).containsExactly("Tidemark demo", " 1  A server", "    made", "    started", "    $ tidemark init", "    | done", "    | files 3");
+        assertThat(lines)
+                .containsExactly(
+                        "Tidemark demo",
+                        " 1  A server",
+                        "    made",
+                        "    started",
+                        "    $ tidemark init",
+                        "    | done",
+                        "    | files 3");
         assertThat(story.chapter()).isEqualTo(1);
     }
 
@@ -33,7 +41,10 @@ final class DemoOutputTest {
     void command_thatIsLong_canBeTypedAsItIsShown() {
         story.command("tidemark restore", List.of("--to", "d".repeat(60), "--before", "delete from cargo"));
 
-        assertThat(lines).containsExactly("    $ tidemark restore --to " + "d".repeat(60) + " \\", "        --before 'delete from cargo'");
+        assertThat(lines)
+                .containsExactly(
+                        "    $ tidemark restore --to " + "d".repeat(60) + " \\",
+                        "        --before 'delete from cargo'");
     }
 
     @Test
