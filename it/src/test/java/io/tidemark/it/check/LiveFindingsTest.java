@@ -2,13 +2,13 @@ package io.tidemark.it.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.ChildServer;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.cluster.WalReceiver;
 import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.pipeline.config.Concern;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp.Reply;

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.manual.ShownOutput;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
@@ -173,6 +174,7 @@ final class RehearseTest {
                         "ok          amcheck in template1",
                         "lines = 30",
                         "passed; recorded in repository local");
+        assertThat(ShownOutput.lasting(said)).containsAll(ShownOutput.of("docs/recover/rehearse.md", "Rehearse"));
         assertThat(recorded().get("passed").getAsBoolean()).isTrue();
         assertThat(recorded().get("checks").getAsInt()).isEqualTo(5);
         assertThat(cluster.run("info").output()).containsPattern("rehearsal .* ago\\) on .*, passed, RTO .*, RPO ");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.manual.ShownOutput;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,7 +122,7 @@ final class UndoAfterLaterWorkTest {
         execute(session, "UPDATE item SET stock = 4 WHERE id <= 2; UPDATE shelf SET stock = 4");
         Programs.Outcome several =
                 bench.extract(8, "--undo", "--before", "update item set price = 0 where id > 0", "--out", "prices.sql");
-        script(xid, "prices.sql");
+        Programs.Outcome written = script(xid, "prices.sql");
         execute(session, """
                 UPDATE item SET price = 7 WHERE id = 3;
                 ALTER TABLE item ADD colour text NOT NULL DEFAULT 'red'; ALTER TABLE item ALTER colour DROP DEFAULT;
@@ -142,6 +143,9 @@ final class UndoAfterLaterWorkTest {
                         "(6,60,5,300,red)");
         assertThat(rows("shelf")).containsExactly("(1,1,4,1)");
         assertThat(refused.said()).contains("Rows with conflicts: 5", "merge_columns=on would merge 4 of them");
+        String page = "docs/recover/undo.md";
+        assertThat(ShownOutput.lasting(written.output())).containsAll(ShownOutput.of(page, "Undo one transaction"));
+        assertThat(ShownOutput.lasting(refused.said())).containsSequence(ShownOutput.of(page, "Later work on other columns"));
         assertThat(stillRefused.said()).contains("Rows with conflicts: 1", "nothing was changed");
         assertThat(merged.output()).contains("is undone", "Merged rows: 4", "colour");
         List<String> once = rows("item");

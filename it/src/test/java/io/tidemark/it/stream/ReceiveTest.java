@@ -7,6 +7,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.cluster.WalReceiver;
+import io.tidemark.it.manual.ShownOutput;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
@@ -182,6 +183,7 @@ final class ReceiveTest {
 
             Cluster.execute(session, "ALTER ROLE ALL RESET synchronous_commit");
             Cluster.execute(session, "ALTER DATABASE postgres SET synchronous_commit = off");
+            assertThat(check(server)).contains(ShownOutput.of("docs/recover/on-call.md", "Commits hang"));
             try (WalReceiver receiver = WalReceiver.start(cluster, server, "--synchronous")) {
                 Cluster.await(
                         session,

@@ -121,6 +121,15 @@ final class ShortOutputTest {
     }
 
     @Test
+    void copy_toANewRepository_printsWhatTheManualShows() throws IOException {
+        cluster.at("keys").archive("89");
+        cluster.set("repository.paris.directory=" + Files.createDirectory(directory.resolve("paris")));
+        cluster.must("init", "--without-recovery-key");
+
+        require("copy", "operate/repositories.md", cluster.must("copy", "--to", "paris"));
+    }
+
+    @Test
     void check_withoutAServer_printsWhatTheManualShows() throws IOException {
         cluster.set("cluster.prod.connection=host=" + directory.resolve("run") + " port=5432 user=postgres");
 
