@@ -56,7 +56,10 @@ final class DemoTest {
     private final Path outputs = scratch.readable("outputs");
     private final Path bin = scratch.readable("bin");
     private final Path home = scratch.given("home");
-    private final Path temporary = scratch.given("tmp");
+    
+    /** The demo's temporary directory. Its name is short, because Unix sockets are made far below it. */
+    private final Path temporary = scratch.root().resolveSibling("t" + Integer.toHexString(scratch.root().hashCode()));
+
     private final Map<String, String> variables = new HashMap<>();
     private final List<Programs.Running> demos = new ArrayList<>();
 
@@ -67,6 +70,7 @@ final class DemoTest {
     private final Set<Path> sharedMemory = new HashSet<>();
 
     DemoTest() throws IOException {
+        scratch.account().give(Files.createDirectory(temporary));
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwx--x--x"));
         variables.putAll(Map.of(
                 "PATH",
@@ -83,6 +87,7 @@ final class DemoTest {
     void cleanUp() {
         demos.forEach(demo -> new ProcessTree(demo.process().toHandle()).end());
         seen.forEach(ProcessHandle::destroyForcibly);
+        ScratchDirectory.delete(temporary);
         scratch.close();
     }
 
