@@ -56,9 +56,10 @@ final class DemoTest {
     private final Path outputs = scratch.readable("outputs");
     private final Path bin = scratch.readable("bin");
     private final Path home = scratch.given("home");
-    
+
     /** The demo's temporary directory. Its name is short, because Unix sockets are made far below it. */
-    private final Path temporary = scratch.root().resolveSibling("t" + Integer.toHexString(scratch.root().hashCode()));
+    private final Path temporary = scratch.root()
+            .resolveSibling("t" + Integer.toHexString(scratch.root().hashCode()));
 
     private final Map<String, String> variables = new HashMap<>();
     private final List<Programs.Running> demos = new ArrayList<>();

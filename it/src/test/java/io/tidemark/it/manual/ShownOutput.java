@@ -39,7 +39,8 @@ public final class ShownOutput {
     /** Returns the lines of the first block of text below a heading, without what varies. */
     public static List<String> of(String page, String heading) {
         try {
-            Matcher block = Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?^```text\n(.*?)^```$").matcher(Files.readString(ROOT.resolve(page)));
+            Matcher block = Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?^```text\n(.*?)^```$")
+                    .matcher(Files.readString(ROOT.resolve(page)));
             if (!block.find()) {
                 throw new AssertionError(page + " shows no output below " + heading);
             }
@@ -51,6 +52,11 @@ public final class ShownOutput {
 
     /** Returns the lines of an output, without what varies, and without the widths of its columns. */
     public static List<String> lasting(String output) {
-        return output.lines().map(line -> VARYING.matcher(line).replaceAll("…").replaceAll(" +", " ").stripTrailing()).toList();
+        return output.lines()
+                .map(line -> VARYING.matcher(line)
+                        .replaceAll("…")
+                        .replaceAll(" +", " ")
+                        .stripTrailing())
+                .toList();
     }
 }

@@ -145,7 +145,8 @@ final class UndoAfterLaterWorkTest {
         assertThat(refused.said()).contains("Rows with conflicts: 5", "merge_columns=on would merge 4 of them");
         String page = "docs/recover/undo.md";
         assertThat(ShownOutput.lasting(written.output())).containsAll(ShownOutput.of(page, "Undo one transaction"));
-        assertThat(ShownOutput.lasting(refused.said())).containsSequence(ShownOutput.of(page, "Later work on other columns"));
+        assertThat(ShownOutput.lasting(refused.said()))
+                .containsSequence(ShownOutput.of(page, "Later work on other columns"));
         assertThat(stillRefused.said()).contains("Rows with conflicts: 1", "nothing was changed");
         assertThat(merged.output()).contains("is undone", "Merged rows: 4", "colour");
         List<String> once = rows("item");
