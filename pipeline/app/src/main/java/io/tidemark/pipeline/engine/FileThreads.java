@@ -8,7 +8,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -74,12 +73,16 @@ public final class FileThreads implements Scheduler {
         return task -> new Await.PoolThread(task, name + "-" + count.incrementAndGet());
     }
 
-    /** After the disposal, a task that still runs may begin the clean-up of its flow. Its own thread then does that. */
+    /**
+     * After the disposal, a cancelled flow may still begin its clean-up. A thread of the pool does that itself, so that {@link
+     * #disposeGracefully} waits for it. Any other thread may be an event loop, which must not block.
+     */
     private static void runLate(Runnable task) {
-        if (!(Thread.currentThread() instanceof Await.PoolThread)) {
-            throw new RejectedExecutionException("the threads for files have ended");
+        if (Thread.currentThread() instanceof Await.PoolThread) {
+            task.run();
+        } else {
+            new Await.PoolThread(task, "late").start();
         }
-        task.run();
     }
 
     private void execute(Runnable task) {

@@ -141,6 +141,13 @@ final class FileThreadsTest {
     }
 
     @Test
+    void answerThatComesAfterTheDisposal_isStillPassedOn() {
+        files.dispose();
+
+        assertThat(Mono.fromCallable(() -> "answer").subscribeOn(files).block(LONG)).isEqualTo("answer");
+    }
+
+    @Test
     void disposeGracefully_waitsForRunningTasks() {
         AtomicBoolean ended = new AtomicBoolean();
         running.add(hanging().doOnNext(ended::set).subscribe());
