@@ -57,7 +57,7 @@ final class Histories {
                 log.stream().filter(line -> line.contains("from WAL summaries")).count(),
                 log.stream()
                         .map(String::strip)
-                        .filter(line -> line.matches("pg_upgrade.*|rollback|WEEKS_PASS"))
+                        .filter(line -> line.matches("pg_upgrade.*|rollback|WEEKS_PASS|extracted .*"))
                         .toList(),
                 layout);
     }

@@ -4,6 +4,7 @@ import io.tidemark.it.cluster.AskedSeeds;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -66,6 +67,29 @@ final class HistoryTest {
     void gapsDamageAndOldCaches_letExpiryLoseNoMomentOfTheWindow(long seed) throws Exception {
         Layout drawn = Layout.drawn(Histories.random(seed));
         brief.run(seed, seed % 5 == 0 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), Gaps::run);
+    }
+
+    static LongStream seedsOfRescues() {
+        return AskedSeeds.or("1-" + Effort.scaled(1, 50));
+    }
+
+    /** A restore has holes only if its backup has several tables, so these histories change tables more often than others do. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfRescues")
+    void smallRestore_givesTheRowsOfTheWholeOne(long seed) throws Exception {
+        brief.run(seed, Layout.drawn(Histories.random(seed)), history -> {
+            Writes.tablespace(history);
+            Writes.table(history);
+            Backups.online(history);
+            for (int round = 0; round < 2; round++) {
+                for (int i = 0; i < 4; i++) {
+                    history.oneOf(List.of(Step.WRITE, Step.CHANGE_TABLES, Step.VACUUM_FULL))
+                            .run(history);
+                }
+                history.drawSteps(Effort.atLeast(2) ? 2 : 0);
+                Step.REHEARSE.run(history);
+            }
+        });
     }
 
     static LongStream seedsOfLostHosts() {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A rehearsal to any target. It must pass wherever a restore has a plan, and its copy must have exactly the ledger's rows. */
+/** A rehearsal to any target. It must pass wherever a restore has a plan, and its copy must have exactly the ledger's rows. Then {@link ExtractStep} takes a table out at the same target. */
 final class RehearsalStep {
     private RehearsalStep() {}
 
@@ -31,12 +31,11 @@ final class RehearsalStep {
                 CommitLedger.timeline(history.production().session()));
         Path scratch =
                 history.production().cluster().newDirectory(history.production().newName("s"));
-        List<String> words = History.words(
-                List.of("rehearse"),
-                "--scratch",
-                scratch.toString(),
+        List<String> rehearse = List.of(
+                "rehearse",
                 "--sql",
                 target.expected().size() == 1 ? query(target.expected().get(0).contents()) : "SELECT true");
+        List<String> words = History.words(rehearse, "--scratch", scratch.toString());
         words.addAll(target.words());
         words.addAll(new Restores(history).keyOptions());
 
@@ -49,7 +48,8 @@ final class RehearsalStep {
         }
 
         if (history.mayLackKeys() && outcome.exit() == 5 && outcome.errors().contains("--without-principal-keys")) {
-            outcome = history.tidemark(History.words(words, "--without-principal-keys"));
+            words.add("--without-principal-keys");
+            outcome = history.tidemark(words);
         }
         boolean planned = outcome.output().contains("backup      ");
         boolean promised = Accidents.mayPromote(history)
@@ -59,6 +59,9 @@ final class RehearsalStep {
         assertThat(outcome.succeeded() || !(planned || promised))
                 .as("the rehearsal of %s has passed: %s", target.expected(), outcome.said())
                 .isTrue();
+        if (outcome.succeeded()) {
+            ExtractStep.run(history, target, words.subList(rehearse.size(), words.size()));
+        }
         assertThat(scratch).isEmptyDirectory();
     }
 

@@ -168,7 +168,7 @@ final class ExtractTest {
                         "--out",
                         "orders.sql")
                 .said();
-        assertThat(said).contains("1500 rows").doesNotContain("all databases are restored");
+        assertThat(said).contains("1500 rows").doesNotContain("all databases are searched");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(files.resolve("orders.sql"))))
                 .isEqualTo("rw-------");
         assertThat(extract(8, "--table", "shop.orders", "--out", "orders.sql").errors())

@@ -31,7 +31,8 @@ final class UndoBench implements AutoCloseable {
         this(environment, cluster, 1);
     }
 
-    UndoBench(TestEnvironment environment, Cluster cluster, int segmentMegabytes) throws SQLException {
+    UndoBench(TestEnvironment environment, Cluster cluster, int segmentMegabytes, String... initdb)
+            throws SQLException {
         this.environment = environment;
         this.cluster = cluster;
         psql = PostgresClients.programs().resolve("psql");
@@ -39,7 +40,9 @@ final class UndoBench implements AutoCloseable {
         scratch = cluster.newDirectory("s");
         files = cluster.newDirectory("files");
         cluster.initRepositories();
-        server = cluster.newServer(Map.of("max_prepared_transactions", "2"), "--wal-segsize=" + segmentMegabytes);
+        List<String> options = new ArrayList<>(List.of(initdb));
+        options.add("--wal-segsize=" + segmentMegabytes);
+        server = cluster.newServer(Map.of("max_prepared_transactions", "2"), options.toArray(String[]::new));
         server.start();
         cluster.backup(server);
     }

@@ -358,7 +358,7 @@ final class Restoration {
         return file.relation() != null
                 && file.size() <= BATCHED_BYTES
                 && plan.start() != DirectoryState.STOPPED_CLUSTER
-                && !plan.databases().isLeftOut(file.path());
+                && !plan.isLeftOut(file);
     }
 
     /**
@@ -386,7 +386,7 @@ final class Restoration {
     }
 
     private Mono<Void> restore(PlacedFile one) {
-        return plan.databases().isLeftOut(one.file().path())
+        return plan.isLeftOut(one.file())
                 ? restorer.leaveOut(one.file(), one.into(), one.path())
                 : restorer.restore(one.file(), one.into(), one.path(), changes());
     }

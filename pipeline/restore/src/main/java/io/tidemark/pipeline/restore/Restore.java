@@ -369,7 +369,7 @@ public final class Restore implements AutoCloseable {
                     new SystemChoice(),
                     before.marker());
             DraftComparison.requireAsFar(lost.request().goal(), next.draft(), lost.draft(), why);
-            return Optional.of(next);
+            return Optional.of(next.with(lost.holes()));
         } catch (StoreException | TidemarkException | CryptoException failure) {
             String hint = failure instanceof TidemarkException ours
                     ? ours.hint().map("; "::concat).orElse("")

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
         name = "extract",
         header = "Gets one table back, or undoes one transaction.",
         description =
-                "Gets a table back: restores its database in a scratch directory, and writes the table into a file. With --undo, it writes a script that reverses one transaction instead.",
+                "Gets a table back: restores its files in a scratch directory, and writes the table into a file. With --undo, it writes a script that reverses one transaction instead.",
         footer = {
             "tidemark extract --undo --before 'delete from shop.orders' --out undo.sql",
             "tidemark extract --table shop.orders --before 'drop table shop.orders' --out orders.sql",
@@ -85,6 +86,12 @@ public final class ExtractCommand implements Verb {
     @Nullable
     String pgDump;
 
+    @Option(
+            names = "--whole-database",
+            description =
+                    "Restore all files of the database, and not only those of the tables. This helps if you know that they do not suffice.")
+    boolean wholeDatabase;
+
     @Mixin
     ScratchOptions asked = new ScratchOptions();
 
@@ -120,12 +127,13 @@ public final class ExtractCommand implements Verb {
         ExportFile file = new ExportFile(
                 OptionText.path("--out", here, out),
                 allowPlaintext ? ExportFile.Plaintext.ALLOWED : ExportFile.Plaintext.REFUSED);
+        CopyScope scope = wholeDatabase ? CopyScope.WHOLE_DATABASE : CopyScope.TABLES;
         if (undoing.isAsked()) {
             if (format() != TableExport.Format.SQL || pgDump != null) {
                 throw new UsageError(
                         "--undo writes a script of its own, so --data-only, CSV and --pg-dump have no meaning with it");
             }
-            undoing.run(context, asked, named, names, file);
+            undoing.run(context, asked, named, names, file, scope);
             return ExitCode.DONE;
         }
         if (names.isEmpty()) {
@@ -138,7 +146,8 @@ public final class ExtractCommand implements Verb {
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreOperation operation = asked.operation(context)) {
             ScratchOptions.Aim aim = asked.aim(context, operation, named);
-            ExtractOperation.Extracted done = new ExtractOperation(context, operation, rules, asked.audience(context))
+            ExtractOperation.Extracted done = new ExtractOperation(
+                            context, operation, rules, asked.audience(context), scope)
                     .run(
                             inDatabase(aim, context.console()),
                             export,
@@ -183,7 +192,7 @@ public final class ExtractCommand implements Verb {
                 return request.with(List.of(found), request.destination().keys());
             }
             console.remark(
-                    "all databases are restored, because the right one is not known yet; --database NAME restores only one");
+                    "all databases are searched, because the right one is not known yet; --database NAME restores only one");
         } else if (found != null && !request.goal().databases().contains(found)) {
             // The same name in another database may have met the same fate later. Then this moment would be too late.
             throw new RefusedForSafety(

@@ -161,7 +161,11 @@ final class ScratchOptions {
                                             ? ", without it"
                                             : "")));
                     out.println("backup      " + plan.backup() + " from repository "
-                            + plan.source().name() + ", " + Amounts.size(plan.bytesOnDisk()) + ", then "
+                            + plan.source().name() + ", " + Amounts.size(plan.bytesOnDisk())
+                            + (plan.holes().isEmpty()
+                                    ? ""
+                                    : " without " + Amounts.size(plan.holes().bytes()) + " of other tables")
+                            + ", then "
                             + Amounts.size(plan.walBytes()) + " of WAL");
                     TimeEstimate.of(plan, context.clock().instant())
                             .map(RestoreCommand::line)

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.UndoOperation;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -60,7 +61,8 @@ final class UndoOptions {
             ScratchOptions asked,
             List<String> databases,
             List<WantedName> tables,
-            ExportFile file) {
+            ExportFile file,
+            CopyScope scope) {
         requireTransaction(asked.target);
         file.requireWritable();
         RehearsalRules rules = asked.rules(context, null);
@@ -68,7 +70,7 @@ final class UndoOptions {
             ScratchOptions.Aim aim = asked.aim(context, operation, databases, UndoneStatement.Remedy.UNDO_SCRIPT);
             RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
             TurningPoint point = aim.point();
-            UndoOperation.Undone done = new UndoOperation(context, operation, rules, asked.audience(context))
+            UndoOperation.Undone done = new UndoOperation(context, operation, rules, asked.audience(context), scope)
                     .run(
                             request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
                             request.goal().target() instanceof RecoveryTarget.Transaction named

@@ -41,12 +41,14 @@ import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.sinks.StoreException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -60,6 +62,7 @@ public final class RestoreOperation implements AutoCloseable {
     private final List<Repository> opened = new CopyOnWriteArrayList<>();
     private final Restore restore;
     private final PrincipalKeyCreation creation;
+    private final KeptRanges ranges;
     private @Nullable List<Restore.Offer> offers;
     private SystemChoice.Stranger stranger = SystemChoice.Stranger.IGNORED;
 
@@ -87,6 +90,7 @@ public final class RestoreOperation implements AutoCloseable {
         this.creation = new PrincipalKeyCreation(context, toCreate);
         this.cluster = context.cluster();
         this.root = root;
+        this.ranges = new KeptRanges(context.files());
         List<String> carried = new ArrayList<>(configuration);
         context.asOf().ifPresent(time -> carried.addAll(List.of(RestoreCommandLine.AS_OF, time.toString())));
         // The options are asked for when the plan is written down. Then the repositories are open, so the accepted root
@@ -192,6 +196,16 @@ public final class RestoreOperation implements AutoCloseable {
         return new Restore.Done(
                 done.plan(),
                 Stream.concat(done.remarks().stream(), created.stream()).toList());
+    }
+
+    /** Runs steps that restore the same backup more than once. What they download is kept in a directory, which the caller removes. */
+    public <T> T downloadingOnce(Path directory, Supplier<T> steps) {
+        ranges.keepIn(directory);
+        try {
+            return steps.get();
+        } finally {
+            ranges.keepIn(null);
+        }
     }
 
     private List<Restore.Offer> offers() {
@@ -314,6 +328,6 @@ public final class RestoreOperation implements AutoCloseable {
         RepositoryAccess access = context.repositories(cluster);
 
         return (root == null ? access : access.withRoot(root))
-                .open(settings.name(), settings.requirement(), context.store(cluster, settings));
+                .open(settings.name(), settings.requirement(), ranges.over(context.store(cluster, settings)));
     }
 }

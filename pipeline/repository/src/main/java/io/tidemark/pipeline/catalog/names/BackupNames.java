@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -49,10 +50,13 @@ public final class BackupNames {
      */
     public static final long FIRST_OF_USERS = 16_384;
 
+    /** The OID of {@code pg_depend}. */
+    private static final long DEPENDENCIES = 2608;
+
     private static final int DATABASES_AT_ONCE = 4;
     private static final String GLOBAL = "global";
-    private static final Pattern FIRST_FILES =
-            Pattern.compile(".*/(?:" + Pattern.quote(NamingCatalog.MAP) + "|(?:1259|1262|2611|2615)(?:\\.[0-9]+)?)");
+    private static final Pattern FIRST_FILES = Pattern.compile(
+            ".*/(?:" + Pattern.quote(NamingCatalog.MAP) + "|(?:1259|1262|2608|2611|2615)(?:\\.[0-9]+)?)");
 
     private final SealedObjects objects;
     private final SystemIdentifier system;
@@ -103,6 +107,49 @@ public final class BackupNames {
                         found.add(database, row.columns());
                     }
                 }));
+    }
+
+    /**
+     * Reads all versions of rows that some databases have of their relations and schemas, also those of system catalogs. For one
+     * subscription, and fails as {@link #read} does.
+     *
+     * @param dependencies gets the columns of each row of {@code pg_depend}, lent
+     */
+    public Mono<Void> readVersions(
+            Set<Long> databases, Consumer<CatalogChange> names, Consumer<ByteBuffer> dependencies) {
+        return look(FIRST_FILES).then(Mono.defer(() -> {
+            StoredText text = text();
+            return Flux.fromIterable(directories())
+                    .filter(directory -> databases.contains(database(directory)))
+                    .transform(inTurn(directory -> versions(text, directory, names, dependencies), 1))
+                    .then();
+        }));
+    }
+
+    private Mono<Void> versions(
+            StoredText text, String directory, Consumer<CatalogChange> names, Consumer<ByteBuffer> dependencies) {
+        long database = database(directory);
+        Function<NamingCatalog, Consumer<CatalogRow>> into =
+                catalog -> row -> names.accept(new CatalogChange(catalog, database, row));
+        return text.bytes(requireNonNull(files.get(directory + "/" + NamingCatalog.MAP)))
+                .doOnNext(map -> mapped(database, map).forEach(names))
+                .flatMap(map -> rows(
+                        text,
+                        directory,
+                        NamingCatalog.RELATION,
+                        file(NamingCatalog.RELATION, map),
+                        into.apply(NamingCatalog.RELATION)))
+                .flatMap(relations -> rows(
+                                text,
+                                directory,
+                                NamingCatalog.SCHEMA,
+                                fileOf(NamingCatalog.SCHEMA.table(), relations),
+                                into.apply(NamingCatalog.SCHEMA))
+                        .then(Mono.defer(() -> eachRow(
+                                text,
+                                directory,
+                                fileOf(DEPENDENCIES, relations),
+                                row -> dependencies.accept(row.columns())))));
     }
 
     private StoredText text() {
@@ -195,16 +242,24 @@ public final class BackupNames {
     }
 
     private Mono<Map<Long, StoredRow>> rows(StoredText text, String directory, NamingCatalog catalog, long file) {
+        return rows(text, directory, catalog, file, any -> {});
+    }
+
+    /** Returns the newest version of each row, and passes all versions on. */
+    private Mono<Map<Long, StoredRow>> rows(
+            StoredText text, String directory, NamingCatalog catalog, long file, Consumer<CatalogRow> versions) {
         int major = backup.cluster().postgres();
         return Mono.defer(() -> {
             Map<Long, StoredRow> rows = new TreeMap<>();
+            Consumer<StoredRow> take = found -> {
+                versions.accept(found.content());
+                rows.merge(found.content().oid(), found, StoredRow::newer);
+            };
             return eachRow(
                             text,
                             directory,
                             file,
-                            row -> StoredRow.of(row, catalog, major)
-                                    .ifPresent(
-                                            found -> rows.merge(found.content().oid(), found, StoredRow::newer)))
+                            row -> StoredRow.of(row, catalog, major).ifPresent(take))
                     .then(Mono.just(rows));
         });
     }

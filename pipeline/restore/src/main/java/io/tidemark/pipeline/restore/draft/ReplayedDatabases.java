@@ -1,13 +1,10 @@
 package io.tidemark.pipeline.restore.draft;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.names.CatalogFiles;
 import io.tidemark.pipeline.catalog.names.CatalogLog;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
-import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -20,10 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** Finds the databases that recovery creates, renames and drops on its way to the target. One use. */
 public final class ReplayedDatabases {
@@ -72,7 +66,7 @@ public final class ReplayedDatabases {
     public Changes find(byte[] map) {
         CatalogFiles files = new CatalogFiles(Set.of(NamingCatalog.DATABASE));
         files.addMap(0, ByteBuffer.wrap(map));
-        CatalogLog catalogs = new CatalogLog(wal());
+        CatalogLog catalogs = log.catalogs(redo, stop);
         for (CatalogLog.Inspected found : catalogs.completed(catalogs.stored(), files, any -> true)) {
             for (LogFacts.DatabaseRemoval removal : found.facts().databaseRemovals()) {
                 // Without a transaction ID, the database was only moved to another tablespace.
@@ -119,21 +113,5 @@ public final class ReplayedDatabases {
                 templates.put(created.database(), template);
             }
         }
-    }
-
-    private CatalogLog.Wal wal() {
-        return new CatalogLog.Wal() {
-            @Override
-            public Flux<CatalogLog.Inspected> search(LogQuestion question) {
-                return log.search(redo, stop, LogSpan.Order.OLDEST_FIRST, question)
-                        .map(found -> new CatalogLog.Inspected(found.segment(), found.facts()));
-            }
-
-            @Override
-            public Mono<WalEnd> records(
-                    WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
-                return log.records(segment, records, movedCatalogs);
-            }
-        };
     }
 }

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
+import io.tidemark.pipeline.catalog.names.CatalogLog;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -89,6 +90,24 @@ public final class ReplayedLog {
                                         .map(found -> new Found(found.segment(), found.facts())),
                         1))
                 .filter(found -> question.mayBeIn(found.facts()));
+    }
+
+    /** Returns what the WAL between two positions does to the names of objects. */
+    public CatalogLog catalogs(Lsn from, Lsn end) {
+        return new CatalogLog(new CatalogLog.Wal() {
+            @Override
+            public Flux<CatalogLog.Inspected> search(LogQuestion question) {
+                return ReplayedLog.this
+                        .search(from, end, LogSpan.Order.OLDEST_FIRST, question)
+                        .map(found -> new CatalogLog.Inspected(found.segment(), found.facts()));
+            }
+
+            @Override
+            public Mono<WalEnd> records(
+                    WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
+                return ReplayedLog.this.records(segment, records, movedCatalogs);
+            }
+        });
     }
 
     /** Returns why a segment could not be read during a search. Empty if all could. */

@@ -28,6 +28,7 @@ import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
+import io.tidemark.pipeline.restore.holes.Holes;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.plan.ServerPlan.Contents;
 import io.tidemark.pipeline.restore.replace.DirectoryCheck;
@@ -227,6 +228,7 @@ public final class PlanCompletion {
                 server.notes(),
                 contents.tde().keys(),
                 contents.databases(),
+                Holes.NONE,
                 old,
                 contents.config());
     }
@@ -277,6 +279,10 @@ public final class PlanCompletion {
     }
 
     private void requireSpace(Path root, ManifestSurvey survey, DatabaseChoice databases, DirectoryState start) {
+        if (request.destination().isScratch()) {
+            // ScratchPlace checks the room, when it is known which files become holes.
+            return;
+        }
         Path existing = Files.exists(root) ? root : root.getParent();
         if (existing == null || start != DirectoryState.FRESH || !survey.links().isEmpty()) {
             // a part of the files exists already or goes to other disks: the size of the whole backup says nothing

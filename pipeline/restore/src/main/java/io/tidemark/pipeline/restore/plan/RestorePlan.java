@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.draft.Draft;
@@ -12,6 +13,7 @@ import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.holes.Holes;
 import io.tidemark.pipeline.restore.replace.ReplacedCluster;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -41,6 +43,7 @@ import reactor.core.scheduler.Scheduler;
  * @param notes what the user should know before the restore begins
  * @param keys null for a cluster that pg_tde does not encrypt
  * @param databases which databases come back without their data
+ * @param holes which files of the other databases come back without their content; only a scratch copy has any
  * @param old what becomes of the cluster that the restore replaces
  */
 public record RestorePlan(
@@ -54,6 +57,7 @@ public record RestorePlan(
         List<String> notes,
         @Nullable PlannedKeys keys,
         DatabaseChoice databases,
+        Holes holes,
         ReplacedCluster old,
         ConfigurationPlan config) {
     private static final long STORED_BYTES_OF_STEP = 512 << 10;
@@ -68,7 +72,42 @@ public record RestorePlan(
     public RestorePlan withNotes(List<String> first) {
         List<String> all = Stream.concat(first.stream(), notes.stream()).toList();
         return new RestorePlan(
-                request, draft, survey, places, start, repositories, settings, all, keys, databases, old, config);
+                request,
+                draft,
+                survey,
+                places,
+                start,
+                repositories,
+                settings,
+                all,
+                keys,
+                databases,
+                holes,
+                old,
+                config);
+    }
+
+    /** Returns the same plan with other holes. */
+    public RestorePlan with(Holes other) {
+        return new RestorePlan(
+                request,
+                draft,
+                survey,
+                places,
+                start,
+                repositories,
+                settings,
+                notes,
+                keys,
+                databases,
+                other,
+                old,
+                config);
+    }
+
+    /** Returns whether a file of the backup comes back with only zeros. */
+    public boolean isLeftOut(StoredFile file) {
+        return holes.has(file) || databases.isLeftOut(file.path());
     }
 
     /**
@@ -113,9 +152,10 @@ public record RestorePlan(
         return survey.bytes();
     }
 
-    /** The size of the files without those of the databases that are left out. */
+    /** The size of the files without those that are left out. */
     public long bytesOnDisk() {
-        return survey.bytesOnDisk(databases.leftOut().keySet());
+        // The holes may have been measured in the backup of a repository that has failed since.
+        return Math.max(0, survey.bytesOnDisk(databases.leftOut().keySet()) - holes.bytes());
     }
 
     /** How much WAL recovery replays, at most. */
@@ -148,7 +188,8 @@ public record RestorePlan(
     public long storedBytesOfStep() {
         boolean all = draft.backup().backup() == BackupKind.FULL
                 && start != DirectoryState.STOPPED_CLUSTER
-                && databases.leftOut().isEmpty();
+                && databases.leftOut().isEmpty()
+                && holes.isEmpty();
         return all ? STORED_BYTES_OF_STEP : Long.MAX_VALUE;
     }
 

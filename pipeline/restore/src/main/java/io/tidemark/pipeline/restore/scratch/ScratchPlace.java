@@ -26,6 +26,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
@@ -205,6 +206,17 @@ public final class ScratchPlace implements AutoCloseable {
 
     public Path tablespaces() {
         return root.resolve("tablespaces");
+    }
+
+    /** Makes a directory for what is downloaded, and returns it. Empty if the disk has less than so many bytes free besides its reserve. */
+    public Optional<Path> forDownloads(long bytes) {
+        try {
+            return Files.getFileStore(root).getUsableSpace() < bytes + RESERVE_BYTES
+                    ? Optional.empty()
+                    : Optional.of(Files.createDirectory(root.resolve("downloads")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Fails unless the disk has room for so many more bytes, and for a reserve. */

@@ -42,9 +42,9 @@ public final class ScratchServer {
     private static final Patience PATIENCE = new Patience(Duration.ofDays(30), Duration.ofDays(30));
 
     private static final Duration TO_CLOSE = Duration.ofSeconds(5);
-    /** These win over the settings of databases and roles. No trigger fires, and no damaged page is passed over. */
+    /** These win over the settings of databases and roles. No trigger fires, no damaged page is passed over, and no error is logged, because it may quote a row. */
     private static final String SESSION =
-            "-c default_transaction_read_only=on -c session_replication_role=replica -c zero_damaged_pages=off -c ignore_checksum_failure=off -c standard_conforming_strings=on -c row_security=off";
+            "-c default_transaction_read_only=on -c session_replication_role=replica -c zero_damaged_pages=off -c ignore_checksum_failure=off -c standard_conforming_strings=on -c row_security=off -c log_min_messages=log";
 
     private static final List<String> OF_READER = List.of(
             "default_transaction_read_only=on",
@@ -52,6 +52,7 @@ public final class ScratchServer {
             "zero_damaged_pages=off",
             "ignore_checksum_failure=off",
             "row_security=off",
+            "log_min_messages=log",
             "event_triggers=off");
 
     private static final String SUPERUSERS =
@@ -194,6 +195,16 @@ public final class ScratchServer {
         SourceTable table = SourceTable.find(this, List.of(database), name);
         table.requireStored();
         return table.stored();
+    }
+
+    /** Removes the files that came back without their content, so that a query fails instead of missing their rows. */
+    public void removeHoles() {
+        new FileProof(place, plan).removeHoles(this);
+    }
+
+    /** Fails unless the copy has all pages that are needed to read some tables, given by their names or OIDs. See {@link FileProof}. */
+    public void requireFilesOf(PostgresConnection session, List<String> tables) {
+        new FileProof(place, plan).require(session, tables);
     }
 
     /** Returns the databases that the user has named. */

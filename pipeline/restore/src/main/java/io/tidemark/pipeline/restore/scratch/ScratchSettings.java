@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.scratch;
 
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.holes.Holes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
  */
 public final class ScratchSettings {
     static final int PORT = 5432;
+
+    private static final String IGNORE_INVALID_PAGES = "ignore_invalid_pages";
 
     /** The server may share its host with production, so it takes little memory and disk. The user may change these. */
     private static final List<String> MODEST = List.of(
@@ -81,6 +84,23 @@ public final class ScratchSettings {
             }
         }
         return Stream.of(MODEST, asked, fixed).flatMap(List::stream).toList();
+    }
+
+    /**
+     * Returns the same for a server from which rows are taken, and that is never started again. Replay must pass over the pages of holes,
+     * and {@link FileProof} reads in the log which pages it has passed over. If the user sets {@code ignore_invalid_pages}, the log does
+     * not have them.
+     */
+    public static List<String> forRows(Path root, Path data, List<String> asked, Holes holes) {
+        List<String> all = new ArrayList<>(List.of("fsync=off"));
+        if (!holes.isEmpty()) {
+            all.add(IGNORE_INVALID_PAGES + "=on");
+        }
+        all.addAll(of(root, data, asked));
+        if (asked.stream().map(ScratchSettings::name).noneMatch(IGNORE_INVALID_PAGES::equals)) {
+            all.add("log_min_messages=warning");
+        }
+        return all;
     }
 
     private static String name(String setting) {

@@ -124,6 +124,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
                 .distinct()
                 .toList();
         return server.in(first.database(), session -> {
+            server.requireFilesOf(session, names);
             try {
                 return write(server, session, all, names, pgDump);
             } catch (IOException e) {

@@ -5,7 +5,6 @@ import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.PostgresConnection;
-import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,22 +21,30 @@ final class FollowedKeys {
 
     private FollowedKeys() {}
 
+    /** A column of a foreign key that follows its parent. The names are for people. */
+    record Cascade(String child, String column, String parent) {}
+
     /** @param leftOut the tables that the transaction has changed too, and that the script does not cover */
-    static void requireParents(PostgresConnection session, List<Undo.Table> covered, List<UndoTable> leftOut) {
+    static List<Cascade> from(PostgresConnection session, List<UndoTable> leftOut) {
         String roots = leftOut.stream()
                 .map(table -> Long.toString(table.tree().root()))
                 .collect(Collectors.joining(",", "('{", "}'::oid[])"));
-        for (QueryResult.Row key : awaitList(session.rows(CASCADES + roots))) {
-            String child = ServerEncoding.shown(value(key, 0));
-            String column = ServerEncoding.shown(value(key, 1));
-            String parent = ServerEncoding.shown(value(key, 2));
+        return awaitList(session.rows(CASCADES + roots)
+                .map(key -> new Cascade(
+                        ServerEncoding.shown(value(key, 0)),
+                        ServerEncoding.shown(value(key, 1)),
+                        ServerEncoding.shown(value(key, 2)))));
+    }
+
+    static void requireParents(List<Cascade> cascades, List<Undo.Table> covered) {
+        for (Cascade key : cascades) {
             if (covered.stream()
-                    .anyMatch(table -> table.table().equals(child)
-                            && table.changedColumns().contains(column))) {
+                    .anyMatch(table -> table.table().equals(key.child())
+                            && table.changedColumns().contains(key.column()))) {
                 throw new RefusedForSafety(
-                        child + "." + column + " has followed the key of " + parent
+                        key.child() + "." + key.column() + " has followed the key of " + key.parent()
                                 + ", and a script without that table could give rows to other parents",
-                        "name " + parent + " with another --table");
+                        "name " + key.parent() + " with another --table");
             }
         }
     }

@@ -12,6 +12,9 @@ import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.holes.HoleSearch;
+import io.tidemark.pipeline.restore.holes.Holes;
+import io.tidemark.pipeline.restore.holes.WholeDatabaseNeeded;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
@@ -196,6 +199,15 @@ public record LoggedTransaction(
                 .map(RelFileLocator::database)
                 .filter(database -> database != SHARED)
                 .findFirst();
+    }
+
+    /** Returns the files that an undo of all its tables can do without. */
+    public Holes holes(HoleSearch search) {
+        if (!isComplete) {
+            throw new WholeDatabaseNeeded("transaction " + xid
+                    + " may have begun before the backup, so its tables are not known; --table NAME names them");
+        }
+        return search.besidesFiles(pages.keySet());
     }
 
     /** Returns a query for the relation of each file, with the columns oid, first and last. */

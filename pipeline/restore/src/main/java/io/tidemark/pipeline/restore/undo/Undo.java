@@ -141,7 +141,11 @@ public final class Undo implements AutoCloseable {
     /** Reads the server that has replayed the commit, and nothing after it. */
     public void readAfter(ScratchServer server) {
         database = database(server);
-        List<UndoTable> tables = server.in(database, session -> tables(server, session));
+        List<UndoTable> tables = server.in(database, session -> {
+            List<UndoTable> found = tables(server, session);
+            server.requireFilesOf(session, oids(found));
+            return found;
+        });
         UndoScript.Target target =
                 new UndoScript.Target(system, server.in(database, PostgresConnection::encoding), isEncrypted(tables));
         try {
@@ -191,7 +195,13 @@ public final class Undo implements AutoCloseable {
         UndoScript opened = requireNonNull(script);
         RowPairs paired = requireNonNull(pairs);
         try {
-            requireSameDefinitions(server);
+
+            List<FollowedKeys.Cascade> cascades = server.in(database, session -> {
+                server.requireFilesOf(
+                        session, oids(versions.stream().map(RowVersions::table).toList()));
+                requireSameDefinitions(session);
+                return FollowedKeys.from(session, otherTables);
+            });
             read(server, session -> {
                 versions.forEach(table -> table.readBefore(session));
                 objects.write(session, opened);
@@ -201,17 +211,15 @@ public final class Undo implements AutoCloseable {
                     .toList();
             requireOnlyRows(changed);
             changed.forEach(RowVersions::requireDistinct);
-            var unused = server.in(database, session -> {
-                FollowedKeys.requireParents(session, paired.counted(), otherTables);
-                return session;
-            });
+            List<Table> counted = paired.counted();
+            FollowedKeys.requireParents(cascades, counted);
             opened.finish(paired.tables(), paired.unpaired());
             return new Written(
                     request.file().path(),
                     database,
                     transaction.xid(),
                     transaction.commit(),
-                    paired.counted(),
+                    counted,
                     request.file().publish(requireNonNull(partial)),
                     isEncrypted(versions.stream().map(RowVersions::table).toList()),
                     objects.counted(),
@@ -221,6 +229,10 @@ public final class Undo implements AutoCloseable {
         } catch (IOException | UncheckedIOException e) {
             throw request.file().notWritten(e);
         }
+    }
+
+    private static List<String> oids(List<UndoTable> tables) {
+        return tables.stream().map(table -> Long.toString(table.oid())).toList();
     }
 
     private static boolean isEncrypted(List<UndoTable> tables) {
@@ -281,12 +293,12 @@ public final class Undo implements AutoCloseable {
                 .toList();
     }
 
-    private void requireSameDefinitions(ScratchServer server) {
+    private void requireSameDefinitions(PostgresConnection session) {
         String relations = versions.stream()
                 .map(one -> Long.toString(one.table().oid()))
                 .collect(Collectors.joining(",", "SELECT unnest('{", "}'::oid[]) AS oid, 0 AS first, 0 AS last"));
-        Map<Long, UndoTable> before = server.in(database, session -> UndoTable.read(session, relations)).stream()
-                .collect(Collectors.toMap(UndoTable::oid, table -> table));
+        Map<Long, UndoTable> before =
+                UndoTable.read(session, relations).stream().collect(Collectors.toMap(UndoTable::oid, table -> table));
         for (RowVersions one : versions) {
             UndoTable was = before.get(one.table().oid());
             if (was == null || !was.hasSameDefinition(one.table())) {

@@ -168,6 +168,7 @@ final class OtherBackupTest {
                 plan.notes(),
                 plan.keys(),
                 plan.databases(),
+                plan.holes(),
                 plan.old(),
                 ConfigurationPlan.none(Path.of("/")));
     }

@@ -21,18 +21,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes tables out of a scratch copy of one database. */
 public record ExtractOperation(
-        CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience) {
+        CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
     /**
      * What was written, and from which state of the cluster.
      *
      * @param otherTables further tables that the transaction of {@code --before} has changed
+     * @param restoredBytes the size of the files that came back with their content
+     * @param wholeDatabase why the whole database was restored; null if it was not
      */
     public record Extracted(
             @Json.Inline TableExport.Exported exported,
             String repository,
             BackupLabel backup,
             Lsn end,
-            List<String> otherTables) {}
+            List<String> otherTables,
+            long restoredBytes,
+            @Json.IfPresent @Nullable String wholeDatabase) {}
 
     /**
      * @param request names the database of the tables, or none if it is not known
@@ -42,19 +46,30 @@ public record ExtractOperation(
     public Extracted run(
             RestoreRequest request, TableExport export, @Nullable TurningPoint point, @Nullable Path pgDump) {
         export.file().requireWritable();
+        SmallRestore small = new SmallRestore(scope, audience, context.cpu());
+        return small.run(() -> run(small, request, export, point, pgDump));
+    }
+
+    private Extracted run(
+            SmallRestore small,
+            RestoreRequest request,
+            TableExport export,
+            @Nullable TurningPoint point,
+            @Nullable Path pgDump) {
         try (ScratchCopy copy = new ScratchCopy(context, restore, rules, audience)) {
-            RestorePlan plan = copy.planForRows(request);
-            if (plan.keys() != null) {
+            RestorePlan whole = copy.planForRows(request);
+            if (whole.keys() != null) {
                 export.file().requirePlaintextAllowed();
             }
+            RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(export.tables()));
             Path server = copy.requirePossible(plan);
             Path dump = export.format() == TableExport.Format.CSV
                     ? null
                     : copy.programs().dump(plan.draft().backup().cluster().postgres(), pgDump);
-            ScratchCopy.Running running = copy.recover(plan, server, anew -> {});
-            ScratchServer opened = copy.logIn(running);
+            ScratchCopy.Opened opened = copy.open(plan, server);
+            ScratchCopy.Running running = opened.running();
             TableExport.Exported exported = export.run(
-                    opened,
+                    opened.server(),
                     request.goal().databases().isEmpty()
                             ? null
                             : request.goal().databases().get(0),
@@ -64,7 +79,9 @@ public record ExtractOperation(
                     running.plan().source().name(),
                     running.plan().backup(),
                     running.recovered().end(),
-                    point == null ? List.of() : otherTables(running.plan(), opened, point, exported));
+                    point == null ? List.of() : otherTables(running.plan(), opened.server(), point, exported),
+                    running.plan().bytesOnDisk(),
+                    small.whyWhole());
         }
     }
 

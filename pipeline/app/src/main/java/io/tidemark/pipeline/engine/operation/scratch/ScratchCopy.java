@@ -4,9 +4,11 @@ import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.TemporaryDirectory;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.holes.WholeDatabaseNeeded;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -121,6 +123,31 @@ final class ScratchCopy implements AutoCloseable {
 
     /** Restores the files, starts the server, and returns when it has reached the target. */
     Running recover(RestorePlan first, Path program, Consumer<RestorePlan> anew) {
+        return recover(first, program, anew, ScratchSettings.of(place.root(), place.data(), rules.serverSettings()));
+    }
+
+    /** A copy from which rows can be taken. */
+    record Opened(Running running, ScratchServer server) {}
+
+    /** Does the same for taking rows out, and logs in. */
+    Opened open(RestorePlan plan, Path program) {
+        try {
+            Running running = recover(
+                    plan,
+                    program,
+                    anew -> {},
+                    ScratchSettings.forRows(place.root(), place.data(), rules.serverSettings(), plan.holes()));
+            ScratchServer server = logIn(running);
+            server.removeHoles();
+            return new Opened(running, server);
+        } catch (PostgresFailed failure) {
+            throw plan.holes().isEmpty()
+                    ? failure
+                    : new WholeDatabaseNeeded("the copy with only the wanted tables has failed", failure);
+        }
+    }
+
+    private Running recover(RestorePlan first, Path program, Consumer<RestorePlan> anew, List<String> settings) {
         audience.planned(first);
         Instant begun = context.clock().instant();
         RestorePlan plan = audience.during(
@@ -128,7 +155,7 @@ final class ScratchCopy implements AutoCloseable {
                 .plan();
         long fileMillis =
                 Math.max(0, Duration.between(begun, context.clock().instant()).toMillis());
-        List<String> settings = ScratchSettings.of(place.root(), place.data(), rules.serverSettings());
+
         Recovered recovered = audience.during(
                 "replay",
                 progress -> new RecoveryWatch(plan, context.clock(), context.files())

@@ -14,40 +14,76 @@ import io.tidemark.pipeline.restore.undo.LoggedTransaction;
 import io.tidemark.pipeline.restore.undo.RowTrail;
 import io.tidemark.pipeline.restore.undo.Undo;
 import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the script that reverses one transaction. It recovers two scratch copies, one after the other, so it needs the room of one. */
-public record UndoOperation(CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience) {
-    /** What was written, and from which backup. */
-    public record Undone(@Json.Inline Undo.Written written, String repository, BackupLabel backup) {}
+public record UndoOperation(
+        CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
+    /** The downloads are kept if the disk has room for so many copies: one is for them, and one is for the WAL and what it writes. */
+    private static final int COPIES_FOR_DOWNLOADS = 3;
+
+    /**
+     * What was written, and from which backup.
+     *
+     * @param restoredBytes the size of the files that came back with their content, in one copy
+     * @param wholeDatabase why the whole database was restored; null if it was not
+     */
+    public record Undone(
+            @Json.Inline Undo.Written written,
+            String repository,
+            BackupLabel backup,
+            long restoredBytes,
+            @Json.IfPresent @Nullable String wholeDatabase) {}
 
     /** @param request its target is just before the commit of the transaction */
     public Undone run(RestoreRequest request, long xid, Undo.Request asked) {
         asked.file().requireWritable();
+        SmallRestore small = new SmallRestore(scope, audience, context.cpu());
+        return small.run(() -> run(small, request, xid, asked));
+    }
+
+    private Undone run(SmallRestore small, RestoreRequest request, long xid, Undo.Request asked) {
         try (ScratchCopy before = new ScratchCopy(context, restore, rules, audience);
                 RowTrail trail = new RowTrail(before.place().root())) {
-            RestorePlan plan = before.planForRows(request);
-            if (plan.keys() != null) {
+            RestorePlan whole = before.planForRows(request);
+            if (whole.keys() != null) {
                 asked.file().requirePlaintextAllowed();
             }
-            Path program = before.requirePossible(plan);
             LoggedTransaction transaction =
-                    LoggedTransaction.find(plan, xid, plan.draft().replayEnd().plus(-1), trail);
-            if (!transaction.commit().equals(plan.draft().stop().reached())) {
+                    LoggedTransaction.find(whole, xid, whole.draft().replayEnd().plus(-1), trail);
+            if (!transaction.commit().equals(whole.draft().stop().reached())) {
                 throw new RefusedForSafety(
                         "recovery would not stop at the commit of transaction " + xid + ", at " + transaction.commit(),
                         "name the transaction itself: --xid " + xid);
             }
+            RestorePlan plan = small.narrowed(
+                    whole,
+                    search -> asked.tables().isEmpty()
+                            ? transaction.holes(search)
+                            : search.besidesTables(asked.tables()));
+            Path program = before.requirePossible(plan);
             try (Undo undo = new Undo(
                     transaction, trail, plan.draft().system().system(), asked, before.place(), context.random())) {
-                try (ScratchCopy after = new ScratchCopy(context, restore, rules, audience)) {
-                    undo.readAfter(after.logIn(after.recover(
-                            after.planForRows(justAfter(request, plan, transaction)), program, anew -> {})));
-                }
-                ScratchCopy.Running running = before.recover(plan, program, anew -> {});
+                Supplier<ScratchCopy.Opened> both = () -> {
+                    try (ScratchCopy after = new ScratchCopy(context, restore, rules, audience)) {
+                        RestorePlan later = after.planForRows(justAfter(request, plan, transaction));
+                        undo.readAfter(
+                                after.open(later.with(plan.holes()), program).server());
+                    }
+                    return before.open(plan, program);
+                };
+                ScratchCopy.Opened opened = before.place()
+                        .forDownloads(COPIES_FOR_DOWNLOADS * plan.bytesOnDisk())
+                        .map(directory -> restore.downloadingOnce(directory, both))
+                        .orElseGet(both);
+                RestorePlan done = opened.running().plan();
                 return new Undone(
-                        undo.readBefore(before.logIn(running)),
-                        running.plan().source().name(),
-                        running.plan().backup());
+                        undo.readBefore(opened.server()),
+                        done.source().name(),
+                        done.backup(),
+                        done.bytesOnDisk(),
+                        small.whyWhole());
             }
         }
     }
