@@ -1,4 +1,4 @@
-"""A bucket for the benchmark: versitygw on a directory, behind a relay that can delay each request and limit each connection."""
+"""A bucket for the benchmark: versitygw or MinIO on a directory, behind a relay that can delay each request and limit each connection."""
 
 from __future__ import annotations
 
@@ -29,6 +29,7 @@ class Relay:
         self._lock = threading.Lock()
         self._limited = 0
         self._most_limited = 0
+        self._answered = 0
         self._listener = socket.create_server(("127.0.0.1", 0), backlog=512)
         self.port = self._listener.getsockname()[1]
         self.endpoint = f"http://127.0.0.1:{self.port}"
@@ -42,6 +43,12 @@ class Relay:
         with self._lock:
             most, self._most_limited = self._most_limited, 0
         return most
+
+    def take_answered(self) -> int:
+        """Returns how many bytes the server has sent since the last call."""
+        with self._lock:
+            count, self._answered = self._answered, 0
+        return count
 
     def _accept(self):
         while True:
@@ -61,9 +68,15 @@ class Relay:
             end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         answered = threading.Event()
         answered.set()
-        threading.Thread(target=self._pass, args=(server, client, answered.set), daemon=True).start()
 
-        def hold():
+        def answer(count):
+            answered.set()
+            with self._lock:
+                self._answered += count
+
+        threading.Thread(target=self._pass, args=(server, client, answer), daemon=True).start()
+
+        def hold(_count):
             if answered.is_set():
                 answered.clear()
                 time.sleep(self.delay)
@@ -92,7 +105,7 @@ class Relay:
         view = memoryview(buffer)
         try:
             while count := source.recv_into(buffer):
-                before()
+                before(count)
                 free_at = self._limit(free_at, count)
                 sink.sendall(view[:count])
             sink.shutdown(socket.SHUT_WR)
@@ -101,8 +114,12 @@ class Relay:
                 end.close()
 
 
+def is_minio(program):
+    return os.path.basename(program) == "minio"
+
+
 class Gateway:
-    """versitygw on a directory. Stored objects are files there."""
+    """versitygw on a directory. Stored objects are files there. MinIO will do for a scenario that never changes these files itself."""
 
     def __init__(self, program, directory):
         self.program = program
@@ -116,10 +133,14 @@ class Gateway:
         os.makedirs(self.data)
         port = free_port()
         with open(os.path.join(self.directory, "log"), "w", encoding="utf-8") as log:
+            if is_minio(self.program):
+                words = ["server", "--quiet", "--address", f"127.0.0.1:{port}", self.data]
+                variables = {"MINIO_ROOT_USER": ACCESS, "MINIO_ROOT_PASSWORD": SECRET, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", "HOME": self.directory}
+            else:
+                words = ["--port", f"127.0.0.1:{port}", "--quiet", "--keep-alive", "posix", self.data]
+                variables = {"ROOT_ACCESS_KEY": ACCESS, "ROOT_SECRET_KEY": SECRET}
             self.process = subprocess.Popen(
-                [self.program, "--port", f"127.0.0.1:{port}", "--quiet", "--keep-alive", "posix", self.data],
-                env={"ROOT_ACCESS_KEY": ACCESS, "ROOT_SECRET_KEY": SECRET, "PATH": "/usr/bin:/bin"},
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                [self.program, *words], env=dict(variables, PATH="/usr/bin:/bin"), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.port = port
         await_answer(self.process, port, self.program, f"{self.directory}/log")
 

@@ -34,6 +34,7 @@ class Run:
     user: float
     system: float
     largest: int
+    written: int
     codes: list
     walls: list
 
@@ -128,6 +129,7 @@ def _above(commands, directory, environment, log, patience, as_server):
         "user": used.ru_utime,
         "system": used.ru_stime,
         "largest": used.ru_maxrss * 1024,
+        "written": used.ru_oublock * 512,
         "codes": codes,
         "walls": walls,
         "left": bool(hung),

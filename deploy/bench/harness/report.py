@@ -42,6 +42,11 @@ def table(lines, scenario, unit):
         heads.append("most connections")
         for name, row in zip(names, rows):
             row.append(str(max(line.get("connections", 0) for line in of_scenario if line["participant"] == name) or ""))
+    if any("downloaded" in line for line in of_scenario):
+        heads += ["downloaded, MiB", "written, MiB"]
+        for name, row in zip(names, rows):
+            own = [line for line in of_scenario if line["participant"] == name and line["kind"] == "timed"]
+            row += [_mebibytes({line["round"]: line[key] for line in own}) for key in ("downloaded", "written")]
     text = ["| " + " | ".join(heads) + " |", "|" + "---|" * len(heads)]
     text += ["| " + " | ".join(row) + " |" for row in rows]
     return "\n".join(text)

@@ -76,7 +76,7 @@ class Scenario:
         if watch:
             watch.stop()
         line = {"scenario": self.name, "participant": tool.name, "kind": kind, "round": number, "at": at}
-        line.update(wall=self.measured(taken), settled=taken.settled, cpu=taken.cpu + service_cpu, user=taken.user, system=taken.system)
+        line.update(wall=self.measured(taken), settled=taken.settled, cpu=taken.cpu + service_cpu, user=taken.user, system=taken.system, written=taken.written)
         line.update(largest=max(taken.largest, tool.service_memory()), codes=sorted(set(taken.codes)), commands=len(commands), load=os.getloadavg()[0])
         if len(commands) > 1:
             line["walls"] = [round(wall, 4) for wall in taken.walls]

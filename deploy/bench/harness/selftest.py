@@ -134,6 +134,17 @@ class Relays(unittest.TestCase):
                 self.assertEqual(served.recv(len(sent), socket.MSG_WAITALL), sent)
         self.assertEqual([relay.take_most_busy(), relay.take_most_busy()], [1, 0])
 
+    def test_only_answers_count_as_downloaded(self):
+        with socket.create_server(("127.0.0.1", 0)) as store:
+            relay = Relay(store.getsockname()[1], 0)
+            self.addCleanup(relay.close)
+            with socket.create_connection(("127.0.0.1", relay.port)) as client, store.accept()[0] as served:
+                client.sendall(b"request")
+                served.recv(7, socket.MSG_WAITALL)
+                served.sendall(bytes(1000))
+                client.recv(1000, socket.MSG_WAITALL)
+        self.assertEqual([relay.take_answered(), relay.take_answered()], [1000, 0])
+
 
 def run_all():
     """Runs the tests. Returns 0 if all pass."""

@@ -73,6 +73,10 @@ class Tool:
         """The most that it has taken so far, in bytes."""
         return 0
 
+    def archive_command(self) -> str:
+        """Returns the command that archives the file `$1`."""
+        raise NotImplementedError
+
     def backup(self) -> str:
         """Returns the command that takes a full backup."""
         raise NotImplementedError
