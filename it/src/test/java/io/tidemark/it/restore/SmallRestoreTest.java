@@ -197,6 +197,27 @@ final class SmallRestoreTest {
     }
 
     @Test
+    void transactionThatBeganBeforeTheBackup_isUndoneFromTheWholeDatabase(TestEnvironment environment)
+            throws Exception {
+        try (UndoBench made = bench("plain", environment);
+                Connection session = newDatabase("shop")) {
+            List<String> tables = List.of("early", "late");
+            create(session, tables);
+            List<String> before = rows(session, tables);
+            Cluster.execute(session, "BEGIN; DELETE FROM early WHERE id < 9");
+            String xid = Cluster.text(session, "SELECT pg_current_xact_id()");
+            backup();
+            Cluster.execute(session, "DELETE FROM late WHERE id < 9; COMMIT");
+
+            JsonObject undone = json("--undo", "--database", "shop", "--xid", xid, "--out", "undo.sql");
+
+            assertThat(undone.get("wholeDatabase").getAsString()).contains("may have begun before the backup");
+            assertThat(made.psqlIn("shop", "undo.sql").exit()).isZero();
+            assertThat(rows(session, tables)).isEqualTo(before);
+        }
+    }
+
+    @Test
     void pageThatTheBackupLacks_isNotPassedOver_inAWantedTable(TestEnvironment environment) throws Exception {
         // Without checksums, ignore_invalid_pages is on for the databases that are left out, so also in the whole
         // restore.
