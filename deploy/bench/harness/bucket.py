@@ -20,9 +20,11 @@ CATCH_UP = 0.01  # seconds
 
 class Relay:
     """Passes bytes on. The first bytes of each request wait `delay` seconds, and so does a body that follows "100 Continue".
-    With a `rate`, each connection passes at most that many bytes in a second."""
+    With a `rate`, each connection passes at most that many bytes in a second. With a `link`, all of them together do."""
 
-    def __init__(self, to: int, delay: float, rate: int | None = None):
+    def __init__(self, to: int, delay: float, rate: int | None = None, scheme: str = "http", link: int | None = None):
+        self._link = link
+        self._link_free_at = 0.0
         self.to = to
         self.delay = delay
         self.rate = rate
@@ -32,7 +34,7 @@ class Relay:
         self._answered = 0
         self._listener = socket.create_server(("127.0.0.1", 0), backlog=512)
         self.port = self._listener.getsockname()[1]
-        self.endpoint = f"http://127.0.0.1:{self.port}"
+        self.endpoint = f"{scheme}://127.0.0.1:{self.port}"
         threading.Thread(target=self._accept, daemon=True).start()
 
     def close(self):
@@ -85,6 +87,10 @@ class Relay:
 
     def _limit(self, free_at: float, count: int) -> float:
         """Waits until a connection that is free at this time has carried these bytes. Returns when it is free again."""
+        if self._link:
+            with self._lock:
+                free_at = self._link_free_at = max(self._link_free_at, time.monotonic() - CATCH_UP) + count / self._link
+            time.sleep(max(0.0, free_at - time.monotonic()))
         if not self.rate:
             return free_at
         # A connection may catch up on a sleep that took too long, but it saves nothing while it is idle.
@@ -121,10 +127,12 @@ def is_minio(program):
 class Gateway:
     """versitygw on a directory. Stored objects are files there. MinIO will do for a scenario that never changes these files itself."""
 
-    def __init__(self, program, directory):
+    def __init__(self, program, directory, certificates=None):
+        self.certificates = certificates
         self.program = program
         self.directory = directory
         self.data = os.path.join(directory, "data")
+        self.link: int | None = None
         self.process = None
         self.relays = []
 
@@ -135,9 +143,11 @@ class Gateway:
         with open(os.path.join(self.directory, "log"), "w", encoding="utf-8") as log:
             if is_minio(self.program):
                 words = ["server", "--quiet", "--address", f"127.0.0.1:{port}", self.data]
+                words += ["--certs-dir", self.certificates.directory] if self.certificates else []
                 variables = {"MINIO_ROOT_USER": ACCESS, "MINIO_ROOT_PASSWORD": SECRET, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", "HOME": self.directory}
             else:
                 words = ["--port", f"127.0.0.1:{port}", "--quiet", "--keep-alive", "posix", self.data]
+                words[:0] = ["--cert", self.certificates.certificate, "--key", self.certificates.key] if self.certificates else []
                 variables = {"ROOT_ACCESS_KEY": ACCESS, "ROOT_SECRET_KEY": SECRET}
             self.process = subprocess.Popen(
                 [self.program, *words], env=dict(variables, PATH="/usr/bin:/bin"), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
@@ -145,7 +155,7 @@ class Gateway:
         await_answer(self.process, port, self.program, f"{self.directory}/log")
 
     def relay(self, delay: float, rate: int | None = None) -> Relay:
-        relay = Relay(self.port, delay, rate)
+        relay = Relay(self.port, delay, rate, "https" if self.certificates else "http", self.link)
         self.relays.append(relay)
         return relay
 

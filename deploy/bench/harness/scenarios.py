@@ -7,7 +7,23 @@ import time
 
 from harness.measure import MemoryWatch, RunFailed, run
 from harness.figures import alternated
-from harness.server import command
+from harness.server import Server, command
+
+RANGES = 20  # in each table, so that every file of a database of 10 GB has some
+
+
+def change_rows(server: Server, share: int, in_ranges: bool) -> None:
+    """Changes one row in `share`, and other rows at each call."""
+    part = server.sql("SELECT nextval('later')")
+    for table, key, column in (("pgbench_accounts", "aid", "abalance"), ("reading", "id", "device")):
+        rows = f"(SELECT max({key}) FROM {table})"
+        change = f"UPDATE {table} SET {column} = {column} + 1 WHERE "
+        if not in_ranges:
+            server.sql(change + f"{key} % {share} = {part} % {share}")
+            continue
+        length = int(server.sql(f"SELECT {rows}")) // (RANGES * share)
+        firsts = [(one * share + int(part) % share) * length for one in range(RANGES)]
+        server.sql(change + " OR ".join(f"{key} BETWEEN {first} AND {first + length - 1}" for first in firsts))
 
 
 def remove(file):
@@ -308,8 +324,6 @@ class BackupIncremental(Backup):
     """Takes a backup after some rows have changed, based on the participant's last backup. The first one of each participant is a full
     backup and is not counted."""
 
-    RANGES = 20  # in each table, so that every file of a database of 10 GB has some
-
     def __init__(self, inputs, participants, name):
         super().__init__(inputs, participants)
         self.name = name
@@ -326,17 +340,7 @@ class BackupIncremental(Backup):
         participant's run."""
         server = self.inputs.server
         server.archive_with("exit 0")
-        share = 100 * len(self.participants)
-        part = server.sql("SELECT nextval('later')")
-        for table, key, column in (("pgbench_accounts", "aid", "abalance"), ("reading", "id", "device")):
-            rows = f"(SELECT max({key}) FROM {table})"
-            change = f"UPDATE {table} SET {column} = {column} + 1 WHERE "
-            if self.name.endswith("random"):
-                server.sql(change + f"{key} % {share} = {part} % {share}")
-                continue
-            length = int(server.sql(f"SELECT {rows}")) // (self.RANGES * share)
-            firsts = [(one * share + int(part) % share) * length for one in range(self.RANGES)]
-            server.sql(change + " OR ".join(f"{key} BETWEEN {first} AND {first + length - 1}" for first in firsts))
+        change_rows(server, 100 * len(self.participants), in_ranges=self.name.endswith("range"))
         server.sql("CHECKPOINT")
         server.archive_with(tool.archive_command())
         self.stored_before = tool.stored()

@@ -91,15 +91,15 @@ class Server:
         with open(os.path.join(self.data, "postgresql.conf"), "a", encoding="utf-8") as file:
             file.write(line + "\n")
 
-    def encrypt(self, ring):
-        """Makes pg_tde encrypt the tables that are created from now on. WAL stays plain, because pgBackRest cannot read it otherwise."""
+    def encrypt(self, add_provider: str) -> None:
+        """Makes pg_tde encrypt the tables that are created from now on. The call of `add_provider` makes the key provider "keys"."""
         self.configure("shared_preload_libraries = 'pg_tde'")
         self.start()
         try:
             self.sql("CREATE EXTENSION pg_tde")
-            self.sql(f"SELECT pg_tde_add_global_key_provider_file('ring', '{ring}')")
-            self.sql("SELECT pg_tde_create_key_using_global_key_provider('bench', 'ring')")
-            self.sql("SELECT pg_tde_set_default_key_using_global_key_provider('bench', 'ring')")
+            self.sql(f"SELECT {add_provider}")
+            for action in ("create", "set_default", "set_server"):
+                self.sql(f"SELECT pg_tde_{action}_key_using_global_key_provider('bench', 'keys')")
         finally:
             self.stop()
         self.configure("default_table_access_method = 'tde_heap'")
@@ -196,7 +196,7 @@ class Inputs:
         server.archive_with("exit 0")
         server.initialise(self.wanted["segment_mib"])
         if self.encrypted:
-            server.encrypt(os.path.join(self.directory, "keyring"))
+            server.encrypt(f"pg_tde_add_global_key_provider_file('keys', '{self.directory}/keyring')")
         server.start()
         try:
             print("bench: making a database and WAL, once for all", flush=True)

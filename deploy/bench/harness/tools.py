@@ -113,8 +113,7 @@ class Tidemark(Tool):
         lines += [f'    root: "{root}"'] if root else []
         lines += [f'    connection: "host={sockets} port={PORT} user={USER} dbname=postgres"'] if sockets else []
         lines += ["repository:", *self._place()]
-        lines += ["keys:", f'  memory: "{self.home}"', "  provider:", f'    box: {{ file: "{self.home}/box.key" }}']
-        lines += ["  recipients:", "    - { provider: box }"]
+        lines += ["keys:", f'  memory: "{self.home}"', *self._keys()]
         lines += [f"compression: {{ level: {self.level} }}", "backup:", "  checkpoint: fast"]
         lines += [f"  format: {self.backup_format}"] if self.backup_format > 1 else []  # older builds do not know the setting
         with open(self.configuration, "w", encoding="utf-8") as file:
@@ -124,12 +123,34 @@ class Tidemark(Tool):
     def _place(self):
         return [f'  local: {{ directory: "{self.repository}" }}']
 
+    def _keys(self) -> list[str]:
+        return ["  provider:", f'    box: {{ file: "{self.home}/box.key" }}', "  recipients:", "    - { provider: box }"]
+
+    def _init_options(self) -> list[str]:
+        return []
+
     def _make_repository(self):
-        said = self._run(["--config", self.configuration, "init", "--without-recovery-key"])
+        said = self._run(["--config", self.configuration, "init", "--without-recovery-key", *self._init_options()])
         root = re.search(r"\broot: ([0-9a-f]{32})\b", said)
         if not root:
             raise SystemExit(f"bench: tidemark init printed no root: line, but\n{said}")
         self._configure(self.sockets, root.group(1))
+
+    def _started_service(self) -> subprocess.Popen[bytes]:
+        service = subprocess.Popen(
+            [self.program, "--config", self.configuration, "--set", "daemon.metrics=off", "daemon"],
+            env=self.environment,
+            cwd=self.home,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL,
+            stderr=open(self.log, "ab"),
+        )
+        deadline = time.monotonic() + 60
+        while not os.path.exists(os.path.join(self.home, "daemon.socket")):
+            if time.monotonic() > deadline or service.poll() is not None:
+                raise SystemExit(f"bench: the daemon does not start: see {self.log}")
+            time.sleep(0.05)
+        return service
 
     def push(self, segment):
         return self._shell("--config", self.configuration, "archive-push", f"pg_wal/{segment}")
@@ -170,19 +191,7 @@ class TidemarkDaemon(Tidemark):
         self.service = None
 
     def start_service(self):
-        self.service = subprocess.Popen(
-            [self.program, "--config", self.configuration, "--set", "daemon.metrics=off", "daemon"],
-            env=self.environment,
-            cwd=self.home,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=open(self.log, "ab"),
-        )
-        deadline = time.monotonic() + 60
-        while not os.path.exists(os.path.join(self.home, "daemon.socket")):
-            if time.monotonic() > deadline or self.service.poll() is not None:
-                raise SystemExit(f"bench: the daemon does not start: see {self.log}")
-            time.sleep(0.05)
+        self.service = self._started_service()
 
     def stop_service(self):
         if self.service:

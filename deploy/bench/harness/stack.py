@@ -1,0 +1,173 @@
+"""The scenario for pg_tde with encrypted WAL, a key server and a bucket.
+
+A round takes each participant through a day of one cluster, in an empty bucket: a full backup, an incremental one, a backlog of WAL, a
+restore, and the replay. The servers share the processors with the tools, so processor time is that of the whole machine.
+"""
+
+import os
+import shlex
+import shutil
+import time
+from typing import Any
+
+from .figures import alternated
+from .keyserver import KeyServer
+from .measure import TICK, RunFailed
+from .report import Results, table
+from .scenarios import change_rows
+from .server import BULK, READINGS, Server, command
+from .stack_tools import PgBackRestOnStack, TidemarkOnStack, WarmTidemark
+
+Participant = TidemarkOnStack | PgBackRestOnStack
+
+FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY = STEPS = ("full backup", "incremental backup", "segments in", "restore", "replay")
+# Counting the large tables would set hint bits, and so add much WAL without a commit.
+ROWS = "SELECT (SELECT count(*) FROM pgbench_history), (SELECT max(id) FROM reading)"
+ALONE = "PostgreSQL with all segments in pg_wal"
+
+
+def machine_cpu() -> float:
+    """Returns how long all processors have worked so far, in seconds."""
+    with open("/proc/stat", encoding="utf-8") as file:
+        user, nice, system, _idle, _waiting, interrupts, soft_interrupts = (int(word) for word in file.readline().split()[1:8])
+    seconds: float = (user + nice + system + interrupts + soft_interrupts) / TICK
+    return seconds
+
+
+class Stack:
+    """The cluster and the rounds. `given` has the options of the benchmark."""
+
+    def __init__(self, given: Any, directory: str, keys: KeyServer, results: Results) -> None:
+        self.given = given
+        self.directory = directory
+        self.keys = keys
+        self.results = results
+        self.data, self.copy, self.kept, self.hold, self.readings = (
+            os.path.join(directory, name) for name in ("data", "restored", "segments", "hold", "readings.sql"))
+        self.status = os.path.join(self.data, "pg_wal", "archive_status")
+        # pgBackRest requires that archive_command contains its name.
+        self.server = Server(given.postgres, given.clients, self.data, os.path.join(directory, "tidemark-or-pgbackrest"))
+        self.turn: dict[str, Any] = {}
+
+    def measure(self, participants: list[Participant], rounds: int) -> None:
+        try:
+            self._make()
+            for index, (kind, number, tool) in enumerate(alternated(participants, self.given.warm_up, rounds, 0)):
+                self.turn = {"kind": kind, "round": number}
+                self._prepare(tool, index)
+                self._day(tool)
+        finally:
+            for data in (self.copy, self.data):
+                if os.path.exists(os.path.join(data, "postmaster.pid")):
+                    command([self.server.program("pg_ctl"), "stop", "-D", data, "-m", "immediate"])
+            for tool in participants:
+                tool.close()
+            self.server.close()
+        for step in STEPS:
+            self.results.show(f"\n**{step}**, {rounds} rounds\n\n" + table(self.results.lines, step, ("s", 1)))
+
+    def _make(self) -> None:
+        server, files = self.server, self.keys.certificates
+        server.archive_with("exit 0")
+        server.initialise(self.given.segment_size)
+        place = f"'127.0.0.1', {self.keys.port}, '{files.certificate}', '{files.key}', '{files.authority}'"
+        server.encrypt(f"pg_tde_add_global_key_provider_kmip('keys', {place})")
+        server.configure("pg_tde.wal_encrypt = on")
+        server.start()
+        print("bench: making a database", flush=True)
+        server.pgbench("-i", "-q", "-s", str(self.given.scale))
+        server.sql(BULK.format(rows=self.given.rows))
+        server.sql("VACUUM ANALYZE")
+        with open(self.readings, "w", encoding="utf-8") as file:
+            file.write(READINGS.format(rows=self.given.rows))
+
+    def _prepare(self, tool: Participant, index: int) -> None:
+        """Gives the participant an empty bucket. The files of the last one are removed, because nobody asks for them again."""
+        self.server.archive_with("exit 0")
+        shutil.rmtree(tool.repository, ignore_errors=True)
+        tool.bucket = f"bench-{index}"
+        tool.repository = os.path.join(os.path.dirname(tool.repository), tool.bucket)
+        if isinstance(tool, WarmTidemark) and os.path.exists(tool.configuration):
+            tool.move_to_empty_repository(self.server.sockets)
+        else:
+            tool.cool_down()
+            tool.prepare(self.server.sockets)
+            if isinstance(tool, WarmTidemark):
+                tool.warm_up()
+        self.server.sql("CHECKPOINT")
+        self.server.archive_with(f"while [ -e {shlex.quote(self.hold)} ]; do sleep 0.02; done\n{tool.archive_command()}")
+
+    def _day(self, tool: Participant) -> None:
+        self._step(FULL, tool, tool.backup())
+        change_rows(self.server, 100, in_ranges=True)
+        self.server.sql("CHECKPOINT")
+        self.server.archived()
+        self._step(INCREMENTAL, tool, tool.backup_again())
+
+        rows = self._write_backlog()
+        waits = f"ls {shlex.quote(self.status)} | grep -q '[.]ready$'"
+        self._step(ARCHIVE, tool, f"rm {shlex.quote(self.hold)}; while {waits}; do sleep 0.05; done")
+
+        self._empty_copy()
+        self._step(RESTORE, tool, tool.restore(self.copy))
+        self._replay(tool, tool.name, rows)
+        if isinstance(tool, PgBackRestOnStack):
+            self._replay_alone(tool, rows)
+
+    def _write_backlog(self) -> str:
+        """Writes WAL that the archiver may not take yet. Returns the rows that a recovery must find."""
+        self.server.archived()
+        open(self.hold, "w", encoding="utf-8").close()
+        while len(self._waiting()) < self.given.segments - 1:
+            self.server.pgbench("-n", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
+        rows: str = self.server.sql(ROWS)
+        self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
+        shutil.rmtree(self.kept, ignore_errors=True)
+        os.mkdir(self.kept)
+        for name in self._waiting():
+            shutil.copy(os.path.join(self.data, "pg_wal", name), self.kept)
+        return rows
+
+    def _waiting(self) -> list[str]:
+        return [name.removesuffix(".ready") for name in os.listdir(self.status) if name.endswith(".ready")]
+
+    def _empty_copy(self) -> None:
+        shutil.rmtree(self.copy, ignore_errors=True)
+        os.mkdir(self.copy, 0o700)
+
+    def _replay(self, tool: Participant, name: str, rows: str, restore_command: str = "") -> None:
+        copy = Server(self.given.postgres, self.given.clients, self.copy, "")
+        options = ["-k", copy.sockets, "-c", "archive_mode=off", "-c", "hot_standby=off"]
+        options += ["-c", f"restore_command={restore_command}"] if restore_command else []
+        start = [copy.program("pg_ctl"), "start", "-w", "-t", "900", "-D", self.copy, "-l", self.copy + ".log", "-o", shlex.join(options)]
+        pid = shlex.quote(os.path.join(self.copy, "postmaster.pid"))
+        opened = f'until [ "$(sed -n 8p {pid})" = "ready   " ]; do [ -f {pid} ] || exit 1; sleep 0.05; done'
+        try:
+            self._step(REPLAY, tool, f"{shlex.join(start)} && {opened}", name)
+            if copy.sql(ROWS) != rows:
+                raise RunFailed(f"{name} has recovered other rows than {rows}")
+            command([copy.program("pg_ctl"), "stop", "-D", self.copy, "-m", "immediate"])
+        finally:
+            copy.close()
+
+    def _replay_alone(self, tool: PgBackRestOnStack, rows: str) -> None:
+        """No tool can make a replay faster than this. Only the WAL of the backup itself is fetched."""
+        self._empty_copy()
+        command(["sh", "-c", tool.restore(self.copy)], env=tool.environment)
+        shutil.copytree(self.kept, os.path.join(self.copy, "pg_wal"), dirs_exist_ok=True)
+        self._replay(tool, ALONE, rows, f"test ! -e {shlex.quote(self.kept)}/%f && {tool.restore_command()}")
+
+    def _step(self, step: str, tool: Participant, shell: str, name: str = "") -> None:
+        """Daemons and servers outlive the command, so this does not wait for the processes that it leaves behind."""
+        tool.cool_down()
+        os.sync()
+        stored, cpu, begun = tool.stored(), machine_cpu(), time.monotonic()
+        command(["timeout", str(self.given.limit), "sh", "-c", f"({shell}) >>{shlex.quote(tool.log)} 2>&1"], env=tool.environment, cwd=self.directory)
+        wall, cpu = time.monotonic() - begun, machine_cpu() - cpu
+        line: dict[str, Any] = dict(self.turn, scenario=step, participant=name or tool.name, wall=wall, cpu=cpu, load=os.getloadavg()[0])
+        if step in (FULL, INCREMENTAL, ARCHIVE):
+            line["stored"] = tool.stored() - stored
+        if step in (ARCHIVE, REPLAY):
+            line["segments"] = len(os.listdir(self.kept))
+        self.results.add(line)
+        print(f"bench: {step} {line['kind']} {line['round'] + 1} {line['participant']}: wall {wall:.3f} s, CPU {cpu:.3f} s", flush=True)

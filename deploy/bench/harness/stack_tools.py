@@ -1,0 +1,95 @@
+"""Both tools as they run beside pg_tde with encrypted WAL, a key server and a bucket."""
+
+import os
+import shlex
+from typing import Any
+
+from .keyserver import KeyServer
+from .tools import PgBackRestBucket, TidemarkBucket
+
+
+class TidemarkOnStack(TidemarkBucket):
+    """Its own key is at the key server too. The first archive_command starts a daemon, which is stopped before each measurement."""
+
+    def __init__(self, keys: KeyServer, *others: Any) -> None:
+        super().__init__(*others)
+        self.keys = keys
+        self.environment.pop("TIDEMARK_DAEMON__START", None)
+        self.environment["TIDEMARK_KEYS__MEMORY"] = self.home
+
+    def _place(self) -> list[str]:
+        trust = [f'      trust: "{self.keys.certificates.authority}"'] if self.relay and self.relay.endpoint.startswith("https") else []
+        return [*super()._place(), *trust]
+
+    def _keys(self) -> list[str]:
+        files = self.keys.certificates
+        return [
+            "  provider:",
+            "    kms:",
+            "      kmip:",
+            f'        hosts: [ "127.0.0.1:{self.keys.port}" ]',
+            f'        certificate: "{files.certificate}"',
+            f'        key: "{files.key}"',
+            f'        trust: "{files.authority}"',
+            "  recipients:",
+            "    - { provider: kms, key: tidemark }",
+        ]
+
+    def _init_options(self) -> list[str]:
+        return ["--create-keys"]
+
+    def cool_down(self) -> None:
+        if os.path.exists(self.configuration):
+            self._run(["--config", self.configuration, "daemon", "stop"])
+
+    def close(self) -> None:
+        TidemarkOnStack.cool_down(self)
+
+
+class WarmTidemark(TidemarkOnStack):
+    """Its service stays from round to round, so its code is compiled after the round that does not count."""
+
+    def warm_up(self) -> None:
+        self._started_service()
+
+    def move_to_empty_repository(self, sockets: str) -> None:
+        """The service follows its configuration."""
+        os.makedirs(self.repository)
+        self._configure(sockets)
+        self._make_repository()
+
+    def cool_down(self) -> None:
+        """The service stays."""
+
+
+class PgBackRestOnStack(PgBackRestBucket):
+    """It archives through Percona's wrappers. They hand over one segment at a time, so its asynchronous archive-push cannot be used."""
+
+    def __init__(self, keys: KeyServer, binaries: str, *others: Any) -> None:
+        super().__init__(*others)
+        self.keys = keys
+        self.binaries = binaries
+
+    def _place(self) -> dict[str, str]:
+        place: dict[str, str] = super()._place()
+        if self.relay and self.relay.endpoint.startswith("https"):
+            place["repo1-storage-ca-file"] = self.keys.certificates.authority
+        return place
+
+    def archive_command(self) -> str:
+        wrapper = shlex.quote(os.path.join(self.binaries, "pg_tde_archive_decrypt"))
+        return f'exec {wrapper} "${{1##*/}}" "$1" {shlex.quote(self._of_stanza("archive-push") + " %p")}'
+
+    def restore_command(self) -> str:
+        wrapper = shlex.quote(os.path.join(self.binaries, "pg_tde_restore_encrypt"))
+        return f'{wrapper} %f %p "{self._of_stanza("archive-get")} %%f %%p"'
+
+    def restore(self, target: str) -> str:
+        restore: str = self._of_stanza(f"--pg1-path={target}", f"--recovery-option=restore_command={self.restore_command()}", "restore")
+        return restore
+
+    def cool_down(self) -> None:
+        """Nothing stays between its commands."""
+
+    def close(self) -> None:
+        """Nothing stays between its commands."""
