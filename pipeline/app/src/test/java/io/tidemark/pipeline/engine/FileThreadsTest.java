@@ -144,7 +144,8 @@ final class FileThreadsTest {
     void answerThatComesAfterTheDisposal_isStillPassedOn() {
         files.dispose();
 
-        assertThat(Mono.fromCallable(() -> "answer").subscribeOn(files).block(LONG)).isEqualTo("answer");
+        assertThat(Mono.fromCallable(() -> "answer").subscribeOn(files).block(LONG))
+                .isEqualTo("answer");
     }
 
     @Test
