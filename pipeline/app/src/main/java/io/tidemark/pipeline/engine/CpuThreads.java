@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.engine;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,7 +35,7 @@ final class CpuThreads implements Scheduler {
                 };
         pool.setRemoveOnCancelPolicy(true);
         pool.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        calls = Schedulers.fromExecutor((Executor) pool::execute, /* trampoline= */ true);
+        calls = Schedulers.fromExecutor(new LateTasks(pool), /* trampoline= */ true);
     }
 
     /** Reactor and BlockHound report code that blocks such a thread. */

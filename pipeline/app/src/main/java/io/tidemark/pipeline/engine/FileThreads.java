@@ -4,10 +4,10 @@ import io.tidemark.pipeline.control.Await;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -61,11 +61,10 @@ public final class FileThreads implements Scheduler {
                     }
                 };
         pool.allowCoreThreadTimeOut(true);
-        pool.setRejectedExecutionHandler((task, disposed) -> runLate(task));
         delayed = (ThreadPoolExecutor) Executors.newCachedThreadPool(daemons(name + "-deadline"));
         timer = Executors.newSingleThreadScheduledExecutor(daemons(name + "-timer"));
-        calls = Schedulers.fromExecutor(this::execute, /* trampoline= */ true);
-        deadlines = Schedulers.fromExecutor((Executor) delayed::execute, /* trampoline= */ true);
+        calls = Schedulers.fromExecutor(new LateTasks(this::execute), /* trampoline= */ true);
+        deadlines = Schedulers.fromExecutor(new LateTasks(delayed), /* trampoline= */ true);
     }
 
     private static ThreadFactory daemons(String name) {
@@ -73,25 +72,17 @@ public final class FileThreads implements Scheduler {
         return task -> new Await.PoolThread(task, name + "-" + count.incrementAndGet());
     }
 
-    /**
-     * After the disposal, a cancelled flow may still begin its clean-up. A thread of the pool does that itself, so that {@link
-     * #disposeGracefully} waits for it. Any other thread may be an event loop, which must not block.
-     */
-    private static void runLate(Runnable task) {
-        if (Thread.currentThread() instanceof Await.PoolThread) {
-            task.run();
-        } else {
-            new Await.PoolThread(task, "late").start();
+    private void execute(Runnable task) {
+        pool.execute(task);
+        try {
+            watch();
+        } catch (RejectedExecutionException ended) {
+            // The pool has taken the task, so it must not be run a second time.
         }
     }
 
-    private void execute(Runnable task) {
-        pool.execute(task);
-        watch();
-    }
-
     private void watch() {
-        if (!pool.isShutdown() && !pool.getQueue().isEmpty() && !watched.getAndSet(true)) {
+        if (!pool.getQueue().isEmpty() && !watched.getAndSet(true)) {
             Future<?> soon = timer.schedule(this::makeRoom, HANGS.toMillis(), TimeUnit.MILLISECONDS);
             if (soon.isCancelled()) {
                 watched.set(false);

@@ -89,4 +89,16 @@ final class CpuThreadsTest {
 
         assertThat(ended).hasValue(100);
     }
+
+    /** A read that was cancelled may hand its buffer on only while the process ends. */
+    @Test
+    void taskThatComesAfterTheDisposal_stillRuns() throws InterruptedException {
+        CountDownLatch ran = new CountDownLatch(1);
+        Worker worker = cpu.createWorker();
+        cpu.dispose();
+
+        running.add(worker.schedule(ran::countDown));
+
+        assertThat(ran.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
 }
