@@ -7,6 +7,7 @@ restore, and the replay. The servers share the processors with the tools, so pro
 import os
 import shlex
 import shutil
+import signal
 import time
 from typing import Any
 
@@ -104,7 +105,7 @@ class Stack:
         self.server.archived()
         self._step(INCREMENTAL, tool, tool.backup_again())
 
-        rows = self._write_backlog()
+        rows = self._write_backlog(tool)
         waits = f"ls {shlex.quote(self.status)} | grep -q '[.]ready$'"
         self._step(ARCHIVE, tool, f"rm {shlex.quote(self.hold)}; while {waits}; do sleep 0.05; done")
 
@@ -114,9 +115,13 @@ class Stack:
         if isinstance(tool, PgBackRestOnStack):
             self._replay_alone(tool, rows)
 
-    def _write_backlog(self) -> str:
+    def _write_backlog(self, tool: Participant) -> str:
         """Writes WAL that the archiver may not take yet. Returns the rows that a recovery must find."""
         self.server.archived()
+        # A daemon would archive each segment as soon as it is ready, also without a call.
+        tool.cool_down()
+        if isinstance(tool, WarmTidemark):
+            tool.send(signal.SIGSTOP)
         open(self.hold, "w", encoding="utf-8").close()
         while len(self._waiting()) < self.given.segments - 1:
             self.server.pgbench("-n", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
@@ -162,6 +167,8 @@ class Stack:
         tool.cool_down()
         os.sync()
         stored, cpu, begun = tool.stored(), machine_cpu(), time.monotonic()
+        if isinstance(tool, WarmTidemark):
+            tool.send(signal.SIGCONT)
         command(["timeout", str(self.given.limit), "sh", "-c", f"({shell}) >>{shlex.quote(tool.log)} 2>&1"], env=tool.environment, cwd=self.directory)
         wall, cpu = time.monotonic() - begun, machine_cpu() - cpu
         line: dict[str, Any] = dict(self.turn, scenario=step, participant=name or tool.name, wall=wall, cpu=cpu, load=os.getloadavg()[0])

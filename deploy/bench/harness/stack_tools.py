@@ -2,9 +2,11 @@
 
 import os
 import shlex
+import signal
 from typing import Any
 
 from .keyserver import KeyServer
+from .measure import descendants
 from .tools import PgBackRestBucket, TidemarkBucket
 
 
@@ -50,7 +52,11 @@ class WarmTidemark(TidemarkOnStack):
     """Its service stays from round to round, so its code is compiled after the round that does not count."""
 
     def warm_up(self) -> None:
-        self._started_service()
+        self.service = self._started_service()
+
+    def send(self, number: signal.Signals) -> None:
+        for pid in [self.service.pid, *descendants(self.service.pid)]:
+            os.kill(pid, number)
 
     def move_to_empty_repository(self, sockets: str) -> None:
         """The service follows its configuration."""
@@ -60,6 +66,11 @@ class WarmTidemark(TidemarkOnStack):
 
     def cool_down(self) -> None:
         """The service stays."""
+
+    def close(self) -> None:
+        if hasattr(self, "service"):
+            self.send(signal.SIGCONT)
+        super().close()
 
 
 class PgBackRestOnStack(PgBackRestBucket):
