@@ -739,7 +739,7 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        // What they say while their servers are taken away does not count.
+        // The logs are read first, because a receiver warns when its server stops.
         services.forEach(service -> warnings.read("service", service.errors()));
         services.clear();
         servers.forEach(PostgresServer::close);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code report}: runs the commands that a helper would ask for, and writes what they say into one file. */
+/** The command {@code report}: runs {@code check}, {@code info} and {@code daemon status}, and writes their output into one file. */
 @Command(
         name = "report",
         header = "Writes a report without secrets, with which you can ask for help.",

@@ -9,7 +9,7 @@ sealed interface EncryptedServer permits PgTdeServer, SimulatedServer {
     /** The name of the first principal key. */
     String FIRST_KEY = "harbour-1";
 
-    /** Makes the cluster, and says what it is. */
+    /** Makes the cluster, and prints whether its pg_tde is real or simulated. */
     void create();
 
     /** Makes the principal key at the KMS. The server is stopped before and afterwards. */

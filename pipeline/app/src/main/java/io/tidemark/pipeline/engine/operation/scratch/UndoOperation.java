@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the script that reverses one transaction. It recovers two scratch copies, one after the other, so it needs the room of one. */
 public record UndoOperation(
         CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
-    /** The downloads are kept if the disk has room for so many copies: one is for them, and one is for the WAL and what it writes. */
+    /** An undo keeps its downloads if the disk has room for three copies: the restored files, the downloads, and the replayed WAL. */
     private static final int COPIES_FOR_DOWNLOADS = 3;
 
     /**
