@@ -11,6 +11,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,7 +154,12 @@ public final class Daemon {
     private Mono<Void> untilEnd(Serving serving) {
         events.report(Event.of(DaemonEvent.READY).with("socket", setup.place().socket()));
         Mono<End> end = Mono.firstWithSignal(
-                over.asMono(), serving.listener().ended().thenReturn(new End("its socket cannot be reached", null)));
+                over.asMono()
+                        .delayUntil(reason -> Mono.fromRunnable(this::allowNextStart)
+                                .subscribeOn(files)
+                                .timeout(TO_END, timer)
+                                .onErrorComplete()),
+                serving.listener().ended().thenReturn(new End("its socket cannot be reached", null)));
         return Mono.fromRunnable(systemd::ready)
                 .subscribeOn(files)
                 .then(end)
@@ -173,6 +179,15 @@ public final class Daemon {
                     serving.watches().dispose();
                     serving.listener().end("the daemon ends");
                 });
+    }
+
+    /** Commands pause between two starts only because a daemon may fail each time. This one has not failed. */
+    private void allowNextStart() {
+        try {
+            Files.deleteIfExists(setup.place().lastStart());
+        } catch (IOException stays) {
+            // The next daemon starts a minute after this one.
+        }
     }
 
     /** Starts the regular checks. Each one runs by itself, so that a file system that hangs stops only one of them. */

@@ -296,4 +296,29 @@ final class DaemonTest {
         assertThat(background.failure).isNull();
         assertThat(events).anyMatch(event -> event.toString().contains("nothing was asked of it for 10 s"));
     }
+
+    @Test
+    void daemonThatEndsNormally_letsTheNextOneStartAtOnce() throws Exception {
+        place.make();
+        Files.createFile(place.lastStart());
+        configure("daemon: { idle: 10s }");
+
+        Started background = new Started(Kind.BACKGROUND, place);
+        passUntil(() -> background.ended.getCount() == 0);
+
+        assertThat(place.lastStart()).doesNotExist();
+    }
+
+    @Test
+    void daemonThatCannotStart_isNotStartedAgainAtOnce() throws Exception {
+        place.make();
+        Files.createFile(place.lastStart());
+        configure("repository: { bad: { directory: /nowhere } }");
+
+        Started background = new Started(Kind.BACKGROUND, place);
+        passUntil(() -> background.ended.getCount() == 0);
+
+        assertThat(background.failure).isNotNull();
+        assertThat(place.lastStart()).exists();
+    }
 }

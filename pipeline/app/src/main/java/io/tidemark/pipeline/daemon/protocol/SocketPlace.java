@@ -81,7 +81,7 @@ public record SocketPlace(Path directory) {
         return directory.resolve("daemon.lock");
     }
 
-    /** Returns the file whose time says when a command last started a daemon. */
+    /** Returns the file whose time says when a command last started a daemon. A daemon that ends normally removes it. */
     public Path lastStart() {
         return directory.resolve("daemon.started");
     }
