@@ -1,7 +1,11 @@
 package io.tidemark.pipeline.daemon;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.config.DaemonRules;
+import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -22,15 +26,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
- * Starts a daemon in the background, for a command that found none. The command has finished its own work by then. So a failure
- * here never makes the command fail.
+ * Starts a daemon in the background, for a command that found none. The command can do its work without it, so a failure here never
+ * makes the command fail.
  */
 public final class BackgroundStart {
     private static final Duration BETWEEN_STARTS = Duration.ofMinutes(1);
     private static final Duration LONGEST_START = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(25);
+    private static final int MOST_LOOKS = 120;
 
     private final Program program;
     private final List<SocketPlace> places;
@@ -94,6 +102,22 @@ public final class BackgroundStart {
         } catch (IOException unknown) {
             return false;
         }
+    }
+
+    /** Waits a few seconds at most for a daemon that is on its way, and returns whether it answers. */
+    public boolean awaitAnswer(Scheduler timer) {
+        for (int look = 0; look < MOST_LOOKS && isOnItsWay(); look++) {
+            try {
+                if (DaemonClient.ask(places.get(0), List.of(Reception.DAEMON, Reception.PING), Told.nobody())
+                        .isPresent()) {
+                    return true;
+                }
+            } catch (TidemarkException doesNotAnswer) {
+                return false;
+            }
+            awaitDone(Mono.delay(BETWEEN_LOOKS, timer));
+        }
+        return false;
     }
 
     private @Nullable String whyNot(Path dataDirectory) throws IOException {

@@ -125,4 +125,9 @@ public record Configuration(
     private static String names(SortedMap<String, ?> map) {
         return String.join(", ", map.keySet());
     }
+
+    /** Returns whether a repository is reached through a client, and not as a directory. */
+    public boolean hasRemoteRepository() {
+        return repositories.values().stream().anyMatch(one -> !(one.place() instanceof RepositoryPlace.Directory));
+    }
 }

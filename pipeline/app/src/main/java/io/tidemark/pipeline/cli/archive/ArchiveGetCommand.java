@@ -41,6 +41,8 @@ public final class ArchiveGetCommand implements Verb {
     @Parameters(index = "1", paramLabel = "%p", description = "Where to put it, relative to the data directory.")
     String path = "";
 
+    List<String> commandLine = List.of();
+
     @Option(
             names = "--repository",
             paramLabel = "R",
@@ -108,6 +110,10 @@ public final class ArchiveGetCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         NextCall next = new NextCall(context);
+        return next.handOver(commandLine).orElseGet(() -> runHere(context, next));
+    }
+
+    private ExitCode runHere(CommandContext context, NextCall next) {
         AtomicReference<Asked> asked = new AtomicReference<>();
         Mono<ExitCode> answer = Mono.defer(() ->
                 answered(context, context.cluster(), Path.of(""), (origin, repositories, fetcher, request) -> {

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.engine.operation.WalOperations.Reach;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import reactor.core.publisher.Mono;
@@ -24,6 +25,8 @@ public final class ArchivePushCommand implements Verb {
     @Parameters(paramLabel = "%p", description = "The file, relative to the data directory, as PostgreSQL gives it.")
     String path = "";
 
+    List<String> commandLine = List.of();
+
     /** Returns the file to archive, relative to the data directory. */
     public Path file() {
         return Path.of(path);
@@ -32,6 +35,10 @@ public final class ArchivePushCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         NextCall next = new NextCall(context);
+        return next.handOver(commandLine).orElseGet(() -> runHere(context, next));
+    }
+
+    private ExitCode runHere(CommandContext context, NextCall next) {
         Pushed pushed = await(next.startDaemonAfter(pushed(context)));
         next.batchUnlessDaemon(
                 pushed.origin(),

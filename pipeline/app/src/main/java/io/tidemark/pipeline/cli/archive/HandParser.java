@@ -56,6 +56,7 @@ public final class HandParser {
         parser.requireWords(2, "tidemark archive-push %p");
         ArchivePushCommand command = new ArchivePushCommand();
         command.path = parser.positional.get(1);
+        command.commandLine = List.of(args);
         return new Invocation(command, parser.options());
     }
 
@@ -66,6 +67,7 @@ public final class HandParser {
         ArchiveGetCommand command = new ArchiveGetCommand();
         command.file = parser.positional.get(1);
         command.path = parser.positional.get(2);
+        command.commandLine = List.of(args);
         command.repositories = List.copyOf(parser.repositories);
         command.through = parser.through;
         command.branch = parser.branch;

@@ -2,17 +2,20 @@ package io.tidemark.pipeline.cli.archive;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.batch.Batch;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.BackgroundStart;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.host.Installation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +24,8 @@ import reactor.core.publisher.Mono;
 /**
  * Makes PostgreSQL's next call quick, after a command has done its work itself. It starts a daemon in the background. Where none
  * can run, this call does the work of the next ones in a {@link Batch}. No failure here changes the command's answer.
+ *
+ * <p>With a repository on another host, the daemon is started first, and gets this call too.
  */
 final class NextCall {
     /** The launcher's process number, and its digest of the command. Only a launcher that reads receipts says this. */
@@ -39,6 +44,24 @@ final class NextCall {
         this.startMillis = context.files().now(TimeUnit.MILLISECONDS);
     }
 
+    /**
+     * Starts the daemon and returns its answer to this call, if a repository is on another host. Starting the clients for that takes longer
+     * than starting the daemon, which has to start them anyway. Empty if this command must do the work itself. Blocks.
+     *
+     * @param arguments the whole command line
+     */
+    Optional<ExitCode> handOver(List<String> arguments) {
+        Configuration configuration = context.configuration();
+        if (configuration.daemon().start() == DaemonRules.Start.NEVER
+                || !configuration.hasRemoteRepository()
+                || !launcherCall().matches()) {
+            return Optional.empty();
+        }
+        BackgroundStart daemon = daemon();
+        daemon.start(configuration.daemon(), context.workingDirectory());
+        return daemon.awaitAnswer(context.files()) ? HandOver.through(client(), arguments) : Optional.empty();
+    }
+
     /** Returns the same answer or the same failure, after a daemon was started if the configuration allows it. */
     <T> Mono<T> startDaemonAfter(Mono<T> answer) {
         Mono<Void> start = Mono.<Void>fromRunnable(this::startDaemon)
@@ -48,16 +71,26 @@ final class NextCall {
     }
 
     private void startDaemon() {
-        Installation installation = context.installation();
-        BackgroundStart daemon = new BackgroundStart(
-                new BackgroundStart.Program(
-                        installation.libraries().resolve("tidemark-client"), installation.launcher(), options(context)),
+        BackgroundStart daemon = daemon();
+        daemon.start(context.configuration().daemon(), context.workingDirectory());
+        expectsDaemon = daemon.isOnItsWay();
+    }
+
+    private BackgroundStart daemon() {
+        return new BackgroundStart(
+                new BackgroundStart.Program(client(), context.installation().launcher(), options(context)),
                 SocketPlace.allOfThisProcess(System.getenv()),
                 Path.of("/proc"),
                 context.clock(),
                 context.events());
-        daemon.start(context.configuration().daemon(), context.workingDirectory());
-        expectsDaemon = daemon.isOnItsWay();
+    }
+
+    private Path client() {
+        return context.installation().libraries().resolve("tidemark-client");
+    }
+
+    private static Matcher launcherCall() {
+        return LAUNCHER_CALL.matcher(System.getProperty("tidemark.launcher.call", ""));
     }
 
     /**
@@ -66,7 +99,7 @@ final class NextCall {
      * @param deadline of the command. The batch ends within half of it
      */
     void batchUnlessDaemon(Origin origin, Duration deadline, Batch.Work work) {
-        Matcher said = LAUNCHER_CALL.matcher(System.getProperty("tidemark.launcher.call", ""));
+        Matcher said = launcherCall();
         if (expectsDaemon || !said.matches()) {
             return;
         }

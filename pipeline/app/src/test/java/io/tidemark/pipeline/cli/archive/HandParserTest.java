@@ -8,6 +8,7 @@ import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.failure.UsageError;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Compares the parser with picocli: what the help says of these two commands must be true. */
@@ -43,6 +44,7 @@ final class HandParserTest {
         for (String[] line : lines) {
             Invocation byHand = HandParser.archiveGet(line);
             Invocation byPicocli = Commands.parse(line);
+            ((ArchiveGetCommand) byPicocli.verb()).commandLine = List.of(line);
 
             assertThat(byHand.options()).isEqualTo(byPicocli.options());
             assertThat((ArchiveGetCommand) byHand.verb())
