@@ -331,6 +331,10 @@ public final class CommandContext {
 
     /** Returns the object that opens the cluster's repositories. */
     public RepositoryAccess repositories(ClusterSettings cluster) {
+        // The clients of a store and of a key server each take long to start, so they start side by side.
+        if (configuration().hasRemoteRepository()) {
+            keys().prepareServers();
+        }
         RepositoryAccess access = occasion.isForOneFile()
                 ? new RepositoryAccess(keysets(cluster), cpu())
                 : new RepositoryAccess(

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.keys.kmip.KmipKeyProvider;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ public final class ConfiguredKeys {
     private final SecureRandom random;
     private final Scheduler files;
     private final Map<String, KeySource> sources = new LinkedHashMap<>();
+    private final AtomicBoolean prepared = new AtomicBoolean();
 
     /**
      * @param environment for passphrases, and for the directory where this host keeps its memory
@@ -216,6 +219,19 @@ public final class ConfiguredKeys {
             }
         }
         return vaults;
+    }
+
+    /** Lets the clients of KMIP servers get ready beside other work. Only the first call has an effect, and none if a key file may spare them. */
+    public void prepareServers() {
+        if (prepared.getAndSet(true)
+                || sources.values().stream().anyMatch(source -> source.kind() == RecipientKind.FILE)) {
+            return;
+        }
+        for (KeySource source : sources.values()) {
+            if (source.creator() instanceof KmipKeyProvider kmip) {
+                kmip.prepare();
+            }
+        }
     }
 
     /** Files come first, because they are fast. The recovery key comes last. */

@@ -48,6 +48,11 @@ final class KmipAccess {
         return Mono.<Void>fromRunnable(files::requirePrivate).subscribeOn(reading);
     }
 
+    /** Begins to read the files for TLS, and returns at once. The next request meets the same failure, and reports it. */
+    void prepare() {
+        var unused = ready().then(tls.current()).onErrorComplete().subscribe();
+    }
+
     /** Sends a request. Fails with {@link KmipException}. */
     <A> Mono<A> ask(RequestPayload<A> payload) {
         return Mono.defer(() -> client.get().ask(payload));

@@ -68,6 +68,11 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
         return server.settings().name();
     }
 
+    /** Sets up TLS in the background, which takes most of a second in a new process. Makes no connection. */
+    public void prepare() {
+        server.prepare();
+    }
+
     @Override
     public Mono<FetchedKey> fetch(KeyReference reference) {
         return told(limit.on(ready(search.fetch(reference)), FetchedKey::close), reference)
