@@ -12,6 +12,8 @@ import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -66,6 +68,15 @@ final class ShippedArchiveTest {
 
             archiveBackUpAndRestore(cluster, server);
         }
+    }
+
+    @Test
+    void runtime_namesOnlySecurityProvidersThatItHas() throws IOException {
+        Path runtime = Shipped.installation().orElseThrow().resolve("runtime");
+
+        assertThat(Files.readAllLines(runtime.resolve("conf/security/java.security")))
+                .contains("security.provider.1=SUN", "security.provider.4=SunJSSE", "security.provider.8=JdkLDAP")
+                .noneMatch(line -> line.startsWith("security.provider.9="));
     }
 
     private Cluster installed(Cluster cluster, PyKmip kms) {
