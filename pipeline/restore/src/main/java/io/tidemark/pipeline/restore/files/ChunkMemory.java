@@ -7,18 +7,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Lends memory for the bytes of a chunk, from when it is decompressed until it is written. Thread-safe. */
 interface ChunkMemory {
-    /** Gives a new array for each chunk. For bytes that are changed before they are written. */
-    ChunkMemory ARRAYS = new ChunkMemory() {
-        @Override
-        public ByteBuffer take(int length) {
-            return ByteBuffer.allocate(length);
-        }
-
-        @Override
-        public void giveBack(ByteBuffer taken) {}
-    };
-
-    /** Returns the array of a buffer from {@link #ARRAYS}. It holds exactly the chunk. */
+    /** Returns the array of a buffer from {@link #arrays}. It holds exactly the chunk. */
     static byte[] arrayOf(ByteBuffer taken) {
         if (taken.arrayOffset() != 0) {
             throw new IllegalArgumentException("a part of an array");
@@ -41,6 +30,31 @@ interface ChunkMemory {
      */
     static ChunkMemory outsideHeap() {
         return new Outside();
+    }
+
+    /** Returns memory for bytes that are changed before they are written. Most chunks have the greatest length, and their arrays are used again. */
+    static ChunkMemory arrays() {
+        return new OnHeap();
+    }
+
+    /** Keeps as many arrays as were in use at the same time. */
+    final class OnHeap implements ChunkMemory {
+        private final Queue<ByteBuffer> free = new ConcurrentLinkedQueue<>();
+
+        private OnHeap() {}
+
+        @Override
+        public ByteBuffer take(int length) {
+            ByteBuffer known = length == ChunkReference.MAX_CHUNK_BYTES ? free.poll() : null;
+            return known == null ? ByteBuffer.allocate(length) : known.clear();
+        }
+
+        @Override
+        public void giveBack(ByteBuffer taken) {
+            if (taken.capacity() == ChunkReference.MAX_CHUNK_BYTES) {
+                free.add(taken);
+            }
+        }
     }
 
     /** Keeps as many buffers as were in use at the same time. */

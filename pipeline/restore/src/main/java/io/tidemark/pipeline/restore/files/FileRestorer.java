@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.files;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -33,6 +34,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
@@ -51,10 +54,12 @@ public final class FileRestorer {
 
     private final ChunkReader chunks;
     private final ChunkMemory memory = ChunkMemory.outsideHeap();
+    private final ChunkMemory arrays = ChunkMemory.arrays();
     private final PresentPages present;
     private final RangeReading reading;
     private final int blockSize;
     private final Supplier<PageDigests> pageDigests;
+    private final Queue<PageDigests> idleDigests = new ConcurrentLinkedQueue<>();
     private final Scheduler cpu;
     private final Scheduler files;
     private final Progress progress;
@@ -321,7 +326,7 @@ public final class FileRestorer {
                 .transform(sideBySide(
                         run -> chunks.read(
                                 run,
-                                change == FileChange.NONE ? memory : ChunkMemory.ARRAYS,
+                                change == FileChange.NONE ? memory : arrays,
                                 (chunk, bytes) -> write(file, part(stored, chunk), parts.pages(), change, bytes, into)),
                         reading.parallel(),
                         1))
@@ -379,7 +384,7 @@ public final class FileRestorer {
                     return bytes;
                 })
                 .publishOn(files)
-                .doOnNext(closed -> place(first, ByteBuffer.wrap(closed), into));
+                .doOnNext(closed -> placeCopy(first, closed, into));
         return again.isEmpty()
                 ? written
                 : written.then(Mono.defer(() -> writeChanged(again, change, plain, into))
@@ -405,6 +410,13 @@ public final class FileRestorer {
                                 },
                                 1))))
                 .then();
+    }
+
+    /** Copies the bytes to memory from which {@link DirectWriter} can write. Java would copy them out of its heap in any case. */
+    private void placeCopy(List<Extent> extents, byte[] bytes, SafeDirectory.OpenFile into) {
+        ByteBuffer copy = memory.take(bytes.length);
+        place(extents, copy.put(0, bytes), into);
+        memory.giveBack(copy);
     }
 
     private void place(List<Extent> extents, ByteBuffer bytes, SafeDirectory.OpenFile into) {
@@ -456,7 +468,7 @@ public final class FileRestorer {
         if (pages.size() == 0) {
             return;
         }
-        PageDigests digests = pageDigests.get();
+        PageDigests digests = requireNonNullElseGet(idleDigests.poll(), pageDigests);
         for (Extent extent : part.extents()) {
             for (long done = 0; done + blockSize <= extent.length(); done += blockSize) {
                 long page = (extent.offset() + done) / blockSize;
@@ -467,5 +479,6 @@ public final class FileRestorer {
                 }
             }
         }
+        idleDigests.add(digests);
     }
 }
