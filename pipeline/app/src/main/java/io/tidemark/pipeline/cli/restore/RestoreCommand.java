@@ -339,11 +339,13 @@ public final class RestoreCommand implements Verb {
     }
 
     static String line(TimeEstimate estimate) {
+        if (estimate.rough()) {
+            return "time        not known: the last rehearsal had a very different amount of files or of WAL";
+        }
         return "time        about " + Amounts.time(Duration.ofSeconds(estimate.seconds())) + ": files "
                 + Amounts.time(Duration.ofSeconds(estimate.fileSeconds())) + ", replay "
                 + Amounts.time(Duration.ofSeconds(estimate.replaySeconds())) + ", by the rehearsal of "
-                + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host()
-                + (estimate.rough() ? "; a rough guess, because that rehearsal was much smaller" : "");
+                + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host();
     }
 
     static RootExpectation expectation(String root) {

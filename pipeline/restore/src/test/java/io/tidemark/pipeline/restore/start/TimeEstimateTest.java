@@ -32,4 +32,16 @@ final class TimeEstimateTest {
     void muchMoreWalThanWasRehearsed_isARoughGuess() {
         assertThat(TimeEstimate.of(LAST, GIB, 11 * GIB).orElseThrow().rough()).isTrue();
     }
+
+    @Test
+    void rehearsalThatMostlyStartedPrograms_saysLittleAboutAnotherSize() {
+        Rehearsal.Measured measured = new Rehearsal.Measured(10_000, null, GIB, 4000, GIB / 16, 5000);
+        Rehearsal brief = new Rehearsal(
+                Instant.EPOCH, Instant.EPOCH, true, "db1", "the end", List.of(), null, measured, 1, null, null);
+
+        assertThat(TimeEstimate.of(brief, GIB, GIB / 2).orElseThrow().rough()).isTrue();
+        assertThat(TimeEstimate.of(brief, GIB / 8, GIB / 64).orElseThrow().rough())
+                .isTrue();
+        assertThat(TimeEstimate.of(brief, GIB, GIB / 12).orElseThrow().rough()).isFalse();
+    }
 }
