@@ -39,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -46,7 +47,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -80,7 +80,7 @@ public final class FilePieces implements ServerPieces {
     private final OnlineServer server;
     private final ServerManifestWriter text;
     private final SummarizedReading summaries;
-    private final CRC32C crc = new CRC32C();
+    private final JoinedChecksum crc = new JoinedChecksum();
     /** Whether pages of the present file were not read. */
     private boolean inPart;
 
@@ -176,13 +176,17 @@ public final class FilePieces implements ServerPieces {
                         files -> parts(files)
                                 .map(tally::enter)
                                 .transform(sideBySideInOrder(
-                                        part -> piece(files, part.item()).map(part::with), readers(), 1))
+                                        part -> piece(files, part.item())
+                                                .map(Summed::of)
+                                                .map(part::with),
+                                        readers(),
+                                        1))
                                 // The next steps write to the temporary file of the manifest.
                                 .publishOn(parts.files(), 1)
                                 .map(tally::leave)
                                 .doOnComplete(tally::requireAll)
-                                .concatWith(blocking(() -> control(files)))
-                                .doOnNext(piece -> piece.pieces().forEach(this::listed)),
+                                .concatWith(blocking(() -> Summed.of(control(files))))
+                                .map(this::listed),
                         files -> closed(files)));
     }
 
@@ -269,18 +273,35 @@ public final class FilePieces implements ServerPieces {
         return control;
     }
 
+    /** A piece with the CRC-32C of each of its parts, which the thread that has read them computes. It is 0 unless the part is a whole chunk. */
+    private record Summed(Piece piece, List<Integer> checksums) {
+        static Summed of(Piece piece) {
+            return new Summed(
+                    piece,
+                    piece.pieces().stream()
+                            .map(one -> one instanceof Chunk chunk && chunk.patch() == null
+                                    ? JoinedChecksum.of(chunk.slot().plain(), chunk.length())
+                                    : 0)
+                            .toList());
+        }
+    }
+
     /** Adds each file to the manifest, with the checksum of what was read. Sees the pieces in their order. */
-    private void listed(Piece piece) {
+    private Piece listed(Summed read) {
+        Iterator<Integer> checksums = read.checksums().iterator();
+        read.piece().pieces().forEach(piece -> listed(piece, checksums.next()));
+        return read.piece();
+    }
+
+    private void listed(Piece piece, int checksum) {
         if (piece instanceof Chunk chunk) {
             inPart |= chunk.patch() != null;
-            if (!inPart) {
-                crc.update(chunk.slot().plain(), 0, chunk.length());
-            }
+            crc.append(checksum, chunk.length());
             if (chunk.end() == ChunkEnd.OF_FILE) {
                 SourceFile file = chunk.file().file();
                 long size = file.stat().size();
-                Evidence content = inPart ? new Evidence.Sized(size) : new Evidence.Sent(size, (int) crc.getValue());
-                crc.reset();
+                int ofFile = crc.take();
+                Evidence content = inPart ? new Evidence.Sized(size) : new Evidence.Sent(size, ofFile);
                 inPart = false;
                 chunk.file().ended(content);
                 list(file, content);

@@ -5,10 +5,14 @@ import io.netty.buffer.ByteBufAllocator;
 import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.stage.FactsFrame;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
@@ -24,6 +28,7 @@ public final class NewPack {
     private final ByteBufAllocator allocator;
     private final List<ByteBuf> slabs = new ArrayList<>();
     private long length;
+    private @Nullable Function<String, Facts> withDigest;
     private @Nullable Facts facts;
 
     NewPack(int number, ByteBufAllocator allocator) {
@@ -47,16 +52,16 @@ public final class NewPack {
         return length;
     }
 
-    /** Ends the filling. */
-    void end(Facts all) {
-        facts = all;
+    /** @param factsOf gets the SHA-256 of the content. That is computed later, so that the thread which fills all packs need not do it */
+    synchronized void end(Function<String, Facts> factsOf) {
+        withDigest = factsOf;
     }
 
     public int number() {
         return number;
     }
 
-    /** Returns the content, which always has the same bytes. Must not be used after {@link #release}. */
+    /** Returns the content, which always has the same bytes. Must not be used after {@link #release}. The first call reads all of it. */
     public SealedBody body() {
         Facts all = facts();
         return SealedBody.ofFrames(() -> Flux.fromIterable(slabs).map(ByteBuf::retainedDuplicate), () -> all);
@@ -68,14 +73,20 @@ public final class NewPack {
         return SealGeometry.sealedLength(length + FactsFrame.HEADER_BYTES + json + FactsFrame.FOOTER_BYTES);
     }
 
-    private Facts facts() {
-        if (facts == null) {
+    private synchronized Facts facts() {
+        if (withDigest == null) {
             throw new IllegalStateException("pack " + number + " is still being filled");
+        }
+        if (facts == null) {
+            MessageDigest digest = DigestStage.newSha256();
+            slabs.forEach(slab -> digest.update(slab.nioBuffer()));
+            facts = withDigest.apply(HexFormat.of().formatHex(digest.digest()));
         }
         return facts;
     }
 
-    public void release() {
+    /** Waits for a thread that is computing the digest. */
+    public synchronized void release() {
         slabs.forEach(ByteBuf::release);
         slabs.clear();
     }

@@ -10,11 +10,9 @@ import io.tidemark.pipeline.catalog.manifest.PackIndexLine;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.stage.ContentDigest;
 import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,6 @@ final class PackBuilder {
     private final ZstdCompressCtx zstd;
     private final List<NewPack> ready = new ArrayList<>();
     private @Nullable NewPack filling;
-    private final MessageDigest digest = sha256();
     private final ByteArrayOutputStream index = new ByteArrayOutputStream();
     private long plainBytes;
     private int number = 1;
@@ -72,7 +69,6 @@ final class PackBuilder {
         NewPack into = room(packedLength);
         ChunkReference reference = new ChunkReference(number, into.length(), packedLength, length);
         into.append(packed, packedLength);
-        digest.update(packed, 0, packedLength);
         plainBytes += length;
         index.writeBytes(new PackIndexLine(reference.offset(), packedLength, length, path, what).write());
         return reference;
@@ -124,26 +120,17 @@ final class PackBuilder {
         byte[] packed = new byte[(int) Zstd.compressBound(lines.length)];
         int packedLength = zstd.compressByteArray(packed, 0, packed.length, lines, 0, lines.length);
         full.append(packed, packedLength);
-        digest.update(packed, 0, packedLength);
-        ContentDigest content = new ContentDigest(HexFormat.of().formatHex(digest.digest()), plainBytes + lines.length);
-        Facts facts = Facts.of("pack", content, clock.instant(), tool)
+        long expanded = plainBytes + lines.length;
+        Instant written = clock.instant();
+        full.end(sha256 -> Facts.of("pack", new ContentDigest(sha256, expanded), written, tool)
                 .digestOfFrames()
                 .with("label", label.value())
-                .with("number", number)
-                .with("index", indexOffset);
-        full.end(facts);
+                .with("number", full.number())
+                .with("index", indexOffset));
         ready.add(full);
         filling = null;
         number++;
         plainBytes = 0;
         index.reset();
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

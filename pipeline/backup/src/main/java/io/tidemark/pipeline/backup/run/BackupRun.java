@@ -357,8 +357,11 @@ public final class BackupRun implements AutoCloseable {
     private Mono<ManifestLine.Pack> upload(NewPack pack) {
         return Mono.using(
                 () -> pack,
-                held -> targets.put(ObjectNames.pack(system, label, held.number()), held.body(), TargetSet::requireOurs)
-                        .thenReturn(new ManifestLine.Pack(held.number(), label, held.objectLength())),
+                held -> Mono.fromCallable(held::body)
+                        .subscribeOn(parts.files())
+                        .flatMap(body -> targets.put(
+                                        ObjectNames.pack(system, label, held.number()), body, TargetSet::requireOurs)
+                                .thenReturn(new ManifestLine.Pack(held.number(), label, held.objectLength()))),
                 NewPack::release);
     }
 

@@ -33,7 +33,10 @@ import reactor.core.scheduler.Scheduler;
  * arrived counts. Gives up if nothing more arrives for some time, and reports what the server says about its archiver.
  */
 public final class WalArrival {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    /** The last segment usually arrives within a moment. So the pauses between two looks begin short, and grow by this much. */
+    private static final long PAUSE_STEP_MILLIS = 50;
+
+    private static final long LONGEST_PAUSE_MILLIS = 500;
     private static final Duration TELL_EVERY = Duration.ofSeconds(10);
 
     private final SystemIdentifier system;
@@ -98,9 +101,15 @@ public final class WalArrival {
             Progressing progressing = new Progressing(clock.instant());
             return look(missing, progressing, reason)
                     .switchIfEmpty(meanwhile.then(Mono.empty()))
-                    .repeatWhenEmpty(Integer.MAX_VALUE, looks -> looks.delayElements(LOOK_EVERY, timer))
+                    .repeatWhenEmpty(
+                            Integer.MAX_VALUE,
+                            looks -> looks.transform(inTurn(look -> Mono.delay(pause(look), timer), 1)))
                     .flatMap(late -> readable(targets, late, span).thenReturn(late));
         });
+    }
+
+    private static Duration pause(long look) {
+        return Duration.ofMillis(Math.min(LONGEST_PAUSE_MILLIS, (look + 1) * PAUSE_STEP_MILLIS));
     }
 
     /** Opens the last segment, because a name alone does not prove that an object can be read. */
