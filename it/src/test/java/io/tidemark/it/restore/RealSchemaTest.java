@@ -198,7 +198,14 @@ final class RealSchemaTest {
     void tableThatAPreparedTransactionLocks_isExtracted_asCsvInItsOwnEncoding() throws IOException {
         String said = extract("--table", "bytes.public.locked", "--name", "locked", "--out", "locked.csv");
 
-        assertThat(said).contains("prepared transaction", "ENCODING sql_ascii", "fires the triggers stamp");
+        assertThat(said)
+                .contains(
+                        "prepared transaction",
+                        "encoding SQL_ASCII",
+                        "fires the triggers stamp",
+                        "again with --format sql --data-only")
+                .as("a printed COPY would fire the trigger")
+                .doesNotContain("FROM STDIN");
         assertThat(Files.readString(files.resolve("locked.csv"), StandardCharsets.ISO_8859_1))
                 .isEqualTo("für\nMüller\n\u0081\n");
     }

@@ -222,11 +222,14 @@ public final class ExtractCommand implements Verb {
                     case SQL -> "where the table does not exist: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
                     case DATA_ONLY -> "to add the rows to the table: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
                     case CSV ->
-                        "to add the rows to the table: " + psql + " -c "
-                                + ShellWord.of(TableExport.FOR_LOADING + " COPY " + table
-                                        + " FROM STDIN (FORMAT csv, HEADER, ENCODING "
-                                        + done.encoding().toLowerCase(Locale.ROOT) + ")")
-                                + " <" + file;
+                        !done.besides().firingTriggers().isEmpty()
+                                ? "to add the rows to the table, run this command again with --format sql --data-only and another --out;"
+                                        + " that script fires no trigger. This file has the encoding " + done.encoding()
+                                : "to add the rows to the table: " + psql + " -c "
+                                        + ShellWord.of(TableExport.FOR_LOADING + " COPY " + table
+                                                + " FROM STDIN (FORMAT csv, HEADER, ENCODING "
+                                                + done.encoding().toLowerCase(Locale.ROOT) + ")")
+                                        + " <" + file;
                 }));
     }
 }

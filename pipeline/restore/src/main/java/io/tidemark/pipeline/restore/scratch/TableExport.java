@@ -88,7 +88,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
             }
             if (!firingTriggers.isEmpty()) {
                 notes.add("loading a CSV file fires the triggers " + String.join(", ", firingTriggers)
-                        + ", which may change rows; a script of --format sql --data-only fires none");
+                        + ", which may change these rows and others");
             }
             return notes;
         }
