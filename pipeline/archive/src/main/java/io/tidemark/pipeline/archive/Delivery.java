@@ -13,9 +13,11 @@ import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.stage.DurableFile;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.stage.DurableFile.Synchronising;
+import io.tidemark.pipeline.stage.DurableFile.Zeros;
 import io.tidemark.pipeline.stage.WalCipherStage;
 import io.tidemark.pipeline.stage.WrittenEnd;
 import io.tidemark.pipeline.tde.OpenPgTde;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
@@ -102,7 +105,7 @@ final class Delivery {
                     return rewriting.write(
                             request.file(),
                             found.plaintext(),
-                            rewritten -> file.write(content(request.file(), rewritten, found)));
+                            rewritten -> writeInto(file, content(request.file(), rewritten, found)));
                 })
                 .onErrorMap(Delivery::isOfTheDestination, error -> notWritten(request, error))
                 .then(reported(found, request));
@@ -116,9 +119,24 @@ final class Delivery {
                     return rewriting.writeAhead(
                             request.file().segment().orElseThrow(),
                             found.plaintext(),
-                            rewritten -> file.write(content(request.file(), rewritten, found)));
+                            rewritten -> writeInto(file, content(request.file(), rewritten, found)));
                 })
                 .then(reported(found, request));
+    }
+
+    private Mono<Void> writeInto(DurableFile file, Flux<ByteBuf> content) {
+        return Mono.fromCallable(this::zeros).subscribeOn(files).flatMap(zeros -> file.write(content, zeros));
+    }
+
+    /**
+     * A segment that was switched early is mostly zeros. Other servers use its file again for new WAL, and count on its room. A scratch
+     * server for taking rows out has these two settings.
+     */
+    private Zeros zeros() throws IOException {
+        Map<String, String> given = ServerConfiguration.ofCommandLine(origin.directory());
+        return "off".equals(given.get("fsync")) && "off".equals(given.get("wal_init_zero"))
+                ? Zeros.LEFT_AS_HOLES
+                : Zeros.WRITTEN;
     }
 
     private FoundFile untilBranchPoint(FoundFile found, FetchRequest request) {

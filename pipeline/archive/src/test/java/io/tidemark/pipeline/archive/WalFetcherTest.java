@@ -29,6 +29,7 @@ import io.tidemark.sinks.testing.FaultyStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -388,7 +389,11 @@ final class WalFetcherTest {
 
     /** Puts a file into a repository without the archiver, so that a test may have repositories that fail. */
     private void stored(String name, long seed) throws IOException {
-        bench.required("a", store).offer(name, ArchiveBench.segment(name, seed));
+        stored(name, ArchiveBench.segment(name, seed));
+    }
+
+    private void stored(String name, byte[] content) throws IOException {
+        bench.required("a", store).offer(name, content);
         OfferedFile file = OfferedFile.at(bench.data.resolve("pg_wal").resolve(name), bench.files);
         WalPreparation bodies = new WalPreparation(
                 bench.origin(),
@@ -423,5 +428,32 @@ final class WalFetcherTest {
         try (Stream<Path> files = Files.list(bench.data.resolve("pg_wal"))) {
             assertThat(files.map(file -> file.getFileName().toString())).noneMatch(name -> name.startsWith("xlogtemp"));
         }
+    }
+
+    @Test
+    void zerosOfASegment_takeNoRoom_onlyOnAServerThatIsThrownAway() throws Exception {
+        segment = MadeSegment.of(SEGMENT, segment.length, SYSTEM, 1).switchedAfter(100_000);
+        stored(SEGMENT, segment);
+        Path options = bench.data.resolve("postmaster.opts");
+
+        Files.writeString(options, "postgres \"-c\" \"wal_init_zero=off\"");
+        assertThat(answer(bench.fetch(SEGMENT))).isInstanceOf(Found.class);
+        long whole = blocksOfFetched();
+
+        Files.writeString(options, "postgres \"-c\" \"fsync=off\" \"-c\" \"wal_init_zero=off\"");
+        assertThat(answer(bench.fetch(SEGMENT))).isInstanceOf(Found.class);
+
+        assertThat(bench.fetched()).isEqualTo(segment);
+        assertThat(blocksOfFetched()).isLessThan(whole / 2);
+    }
+
+    private long blocksOfFetched() throws IOException {
+        Process stat = new ProcessBuilder(
+                        "stat",
+                        "-c",
+                        "%b",
+                        bench.data.resolve("pg_wal/RECOVERYXLOG").toString())
+                .start();
+        return Long.parseLong(new String(stat.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip());
     }
 }

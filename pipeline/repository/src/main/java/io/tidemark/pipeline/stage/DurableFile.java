@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,13 @@ public final class DurableFile {
         BY_ITS_READER
     }
 
+    /** What becomes of long runs of zeros. */
+    public enum Zeros {
+        WRITTEN,
+        /** They take no room. Whoever writes into the file later may find the disk full. */
+        LEFT_AS_HOLES
+    }
+
     /** Decides whether a file that has been written may still appear under its name. */
     public interface Admission {
         /** Runs the rename, or throws. Nothing may happen between the decision and the rename. */
@@ -50,6 +58,7 @@ public final class DurableFile {
     }
 
     private static final int PREFETCH = 4;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(1 << 16);
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
@@ -86,9 +95,14 @@ public final class DurableFile {
      * temporary file.
      */
     public Mono<Void> write(Flux<ByteBuf> content) {
+        return write(content, Zeros.WRITTEN);
+    }
+
+    /** Does the same. Readers get the same bytes whatever becomes of the zeros. */
+    public Mono<Void> write(Flux<ByteBuf> content, Zeros zeros) {
         return Mono.usingWhen(
                         Mono.fromCallable(this::create),
-                        file -> Buffers.each(content.publishOn(files, PREFETCH), buffer -> append(file, buffer))
+                        file -> Buffers.each(content.publishOn(files, PREFETCH), buffer -> append(file, buffer, zeros))
                                 .then(Mono.fromRunnable(() -> publish(file))),
                         file -> Mono.empty(),
                         (file, error) -> abandon(file),
@@ -109,9 +123,18 @@ public final class DurableFile {
         return new RandomAccessFile(temporary.toFile(), "rw");
     }
 
-    private static void append(RandomAccessFile file, ByteBuf buffer) {
+    private static void append(RandomAccessFile file, ByteBuf buffer, Zeros zeros) {
+        int length = buffer.readableBytes();
         try {
-            buffer.readBytes(new Appending(file), buffer.readableBytes());
+            if (zeros == Zeros.LEFT_AS_HOLES
+                    && length <= ZEROS.capacity()
+                    && buffer.nioBuffer().equals(ZEROS.slice(0, length))) {
+                long end = file.getFilePointer() + length;
+                file.setLength(end);
+                file.seek(end);
+            } else {
+                buffer.readBytes(new Appending(file), length);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

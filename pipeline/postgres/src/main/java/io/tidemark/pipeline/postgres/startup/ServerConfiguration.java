@@ -74,17 +74,23 @@ public final class ServerConfiguration {
 
     /** Returns the settings in the files with which a server was started last, and those of its command line, which win. Blocks. */
     public static Map<String, String> ofLastStart(Path dataDirectory) throws IOException {
-        Path options = dataDirectory.resolve("postmaster.opts");
-        Map<String, String> given = new HashMap<>();
-        OPTION.matcher(Files.isReadable(options) ? Files.readString(options, StandardCharsets.ISO_8859_1) : "")
-                .results()
-                .forEach(option -> given.put(option.group(1).replace('-', '_'), option.group(2)));
+        Map<String, String> given = ofCommandLine(dataDirectory);
         Map<String, String> all = new HashMap<>();
         for (String file : List.of(given.getOrDefault("config_file", "postgresql.conf"), "postgresql.auto.conf")) {
             read(dataDirectory.resolve(file)).entries().forEach(entry -> all.put(entry.name(), entry.value()));
         }
         all.putAll(given);
         return all;
+    }
+
+    /** Returns only the settings of that command line. Blocks. */
+    public static Map<String, String> ofCommandLine(Path dataDirectory) throws IOException {
+        Path options = dataDirectory.resolve("postmaster.opts");
+        Map<String, String> given = new HashMap<>();
+        OPTION.matcher(Files.isReadable(options) ? Files.readString(options, StandardCharsets.ISO_8859_1) : "")
+                .results()
+                .forEach(option -> given.put(option.group(1).replace('-', '_'), option.group(2)));
+        return given;
     }
 
     public List<Entry> entries() {

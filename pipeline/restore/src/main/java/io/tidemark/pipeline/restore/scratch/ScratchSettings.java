@@ -87,12 +87,13 @@ public final class ScratchSettings {
     }
 
     /**
-     * Returns the same for a server from which rows are taken, and that is never started again. Replay must pass over the pages of holes,
+     * Returns the same for a server from which rows are taken, and that is never started again. So it writes nothing for a crash, and
+     * archive-get leaves holes for the zeros in its WAL. Replay must pass over the pages of holes,
      * and {@link FileProof} reads in the log which pages it has passed over. If the user sets {@code ignore_invalid_pages}, the log does
      * not have them.
      */
     public static List<String> forRows(Path root, Path data, List<String> asked, Holes holes) {
-        List<String> all = new ArrayList<>(List.of("fsync=off"));
+        List<String> all = new ArrayList<>(List.of("fsync=off", "full_page_writes=off", "wal_init_zero=off"));
         if (!holes.isEmpty()) {
             all.add(IGNORE_INVALID_PAGES + "=on");
         }
