@@ -1,5 +1,7 @@
 package io.tidemark.sinks.local;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectBody;
@@ -12,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * may drop the written pages, and a second fsync would report success.
  */
 final class PendingFile {
+    private static final int MOST_ATTEMPTS = 32;
 
     private final Root root;
     private final Path temporary;
@@ -43,11 +47,13 @@ final class PendingFile {
         // Check the root first: if it is missing, the error must name the root, not a file below it.
         root.identity();
         try {
-            root.makeDirectory(root.temporary());
-            channel = FileChannel.open(
-                    temporary,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-                    Root.FILE_MODE);
+            channel = inNewDirectory(() -> {
+                root.makeDirectory(root.temporary());
+                return FileChannel.open(
+                        temporary,
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                        Root.FILE_MODE);
+            });
         } catch (IOException e) {
             throw FileFailure.of("create", temporary, e);
         }
@@ -91,10 +97,12 @@ final class PendingFile {
         }
         Path file = root.file(name);
         PutOutcome outcome;
-        Path directory;
+        Path directory = requireNonNull(file.getParent());
         try {
-            directory = root.makeParents(name);
-            outcome = link(file);
+            outcome = inNewDirectory(() -> {
+                root.makeParents(name);
+                return link(file);
+            });
             Files.deleteIfExists(temporary);
         } catch (IOException e) {
             throw FileFailure.of("put", file, e);
@@ -120,6 +128,27 @@ final class PendingFile {
         }
     }
 
+    /** Makes a directory if it is missing, and an entry in it. */
+    private interface Creation<T> {
+        T run() throws IOException;
+    }
+
+    /**
+     * Root makes a directory under another name, and renames it. That replaces an empty one which another writer has just made, so this
+     * writer's next step may find nothing. A directory that has an entry is never replaced.
+     */
+    private static <T> T inNewDirectory(Creation<T> creation) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return creation.run();
+            } catch (NoSuchFileException replaced) {
+                if (attempt == MOST_ATTEMPTS) {
+                    throw replaced;
+                }
+            }
+        }
+    }
+
     private PutOutcome link(Path file) throws IOException {
         try {
             Files.createLink(file, temporary);
@@ -127,6 +156,8 @@ final class PendingFile {
         } catch (FileAlreadyExistsException e) {
             // NFS may repeat a link call whose answer was lost. Then the name exists already, but for this very file.
             return isSameFile(file) ? PutOutcome.CREATED : PutOutcome.PRESENT;
+        } catch (NoSuchFileException e) {
+            throw e;
         } catch (IOException e) {
             StoreException failure = FileFailure.ofFeature("link", file, e);
             if (failure.kind() != StoreException.Kind.UNSUITABLE) {

@@ -111,8 +111,8 @@ final class Root {
         }
     }
 
-    /** Creates the directories that a name needs, and returns the last of them. The root itself is never created. */
-    Path makeParents(ObjectName name) throws IOException {
+    /** Creates the directories that a name needs. The root itself is never created. */
+    void makeParents(ObjectName name) throws IOException {
         Path directory = path;
         Path parents = path.relativize(file(name)).getParent();
         if (parents != null) {
@@ -121,7 +121,6 @@ final class Root {
                 makeDirectory(directory);
             }
         }
-        return directory;
     }
 
     /** Returns the owner for files that are created here; null if nothing needs to change. */

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -291,6 +292,22 @@ final class LocalDirectoryStoreTest extends ObjectStoreContract {
 
         now(store.putIfAbsent(ObjectName.of("1/backup/label/manifest"), ObjectBody.of(new byte[10])));
 
+        assertThat(notOwnedBy(SERVER)).isEmpty();
+    }
+
+    @Test
+    void writersOfRoot_thatNeedTheSameNewDirectory_allSucceed() throws IOException {
+        assumeRoot();
+        ObjectStore store = emptyStore();
+        giveToTheServer(root());
+
+        now(Flux.range(0, 1200)
+                .flatMap(n -> store.putIfAbsent(ObjectName.of(n / 4 + "/below/" + n), ObjectBody.of(new byte[1])), 4)
+                .count());
+
+        try (Stream<Path> all = Files.walk(root())) {
+            assertThat(all.filter(Files::isRegularFile)).hasSize(1200);
+        }
         assertThat(notOwnedBy(SERVER)).isEmpty();
     }
 
