@@ -141,7 +141,20 @@ final class LiveFindingsTest {
         server.start();
         WalReceiver.name(cluster, server);
         // The service reads certificates once an hour, and after a change of its configuration.
+        String before = whenConfigured();
         Files.writeString(cluster.product().configuration(), "\n", StandardOpenOption.APPEND);
+        // For a moment after that it knows no finding, so no place may be read before it has happened.
+        Cluster.await(server, () -> !whenConfigured().equals(before), "the service has read its configuration again");
+    }
+
+    private String whenConfigured() {
+        return cluster.product()
+                .run("daemon", "status")
+                .said()
+                .lines()
+                .filter(line -> line.startsWith("configuration "))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Waits until the service has noticed the change, and reads all places. */
