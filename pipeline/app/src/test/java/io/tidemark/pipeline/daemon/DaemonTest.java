@@ -299,26 +299,25 @@ final class DaemonTest {
 
     @Test
     void daemonThatEndsNormally_letsTheNextOneStartAtOnce() throws Exception {
-        place.make();
-        Files.createFile(place.lastStart());
-        configure("daemon: { idle: 10s }");
-
-        Started background = new Started(Kind.BACKGROUND, place);
-        passUntil(() -> background.ended.getCount() == 0);
+        startedByACommandAndEnded("daemon: { idle: 10s }");
 
         assertThat(place.lastStart()).doesNotExist();
     }
 
     @Test
     void daemonThatCannotStart_isNotStartedAgainAtOnce() throws Exception {
-        place.make();
-        Files.createFile(place.lastStart());
-        configure("repository: { bad: { directory: /nowhere } }");
-
-        Started background = new Started(Kind.BACKGROUND, place);
-        passUntil(() -> background.ended.getCount() == 0);
+        Started background = startedByACommandAndEnded("repository: { bad: { directory: /nowhere } }");
 
         assertThat(background.failure).isNotNull();
         assertThat(place.lastStart()).exists();
+    }
+
+    private Started startedByACommandAndEnded(String configuration) throws Exception {
+        place.make();
+        Files.createFile(place.lastStart());
+        configure(configuration);
+        Started background = new Started(Kind.BACKGROUND, place);
+        passUntil(() -> background.ended.getCount() == 0);
+        return background;
     }
 }

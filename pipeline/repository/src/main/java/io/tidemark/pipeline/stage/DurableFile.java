@@ -34,10 +34,10 @@ public final class DurableFile {
         BY_ITS_READER
     }
 
-    /** What becomes of long runs of zeros. */
+    /** Whether long runs of zeros are written to the disk. */
     public enum Zeros {
         WRITTEN,
-        /** They take no room. Whoever writes into the file later may find the disk full. */
+        /** The file is sparse: its zeros take no disk space, so a later write into it can fail on a full disk. */
         LEFT_AS_HOLES
     }
 
@@ -98,7 +98,7 @@ public final class DurableFile {
         return write(content, Zeros.WRITTEN);
     }
 
-    /** Does the same. Readers get the same bytes whatever becomes of the zeros. */
+    /** Writes the content as {@link #write(Flux)} does, into a sparse file if asked. Readers get the same bytes. */
     public Mono<Void> write(Flux<ByteBuf> content, Zeros zeros) {
         return Mono.usingWhen(
                         Mono.fromCallable(this::create),
