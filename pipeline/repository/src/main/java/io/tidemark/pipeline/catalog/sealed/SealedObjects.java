@@ -103,6 +103,14 @@ public final class SealedObjects {
         return new SealedObjects(this, reading.withoutDigests(), encryptedSegments, witness);
     }
 
+    /**
+     * Returns the same objects, whose facts are read only once. The store is still asked each time whether the object is there. Not for
+     * code that looks for damage, or that runs for long.
+     */
+    public SealedObjects rememberingFacts() {
+        return new SealedObjects(this, reading.rememberingFacts(), encryptedSegments, witness);
+    }
+
     /** Returns the same objects, which are stored through a decorator of their store. */
     public SealedObjects storedThrough(ObjectStore decorator) {
         return new SealedObjects(this, decorator, reading, encryptedSegments, witness);

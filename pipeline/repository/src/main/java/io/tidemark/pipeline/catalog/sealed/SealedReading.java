@@ -46,6 +46,9 @@ public final class SealedReading {
     /** One read of this range at the end of an object finds the footer, and almost always all facts. */
     private static final int TAIL_BYTES = 8192;
 
+    /** That is enough for some thousand WAL segments. */
+    private static final int REMEMBERED_CHARACTERS = 4 << 20;
+
     private final ObjectStore store;
     private final String cluster;
     private final Keyring keys;
@@ -53,12 +56,16 @@ public final class SealedReading {
     /** Whether the SHA-256 of a file is computed and compared with its facts. */
     private final boolean digests;
 
+    private final FactsMemory memory;
+
     SealedReading(ObjectStore store, String cluster, Keyring keys, Scheduler cpu) {
-        this(store, cluster, keys, cpu, /* digests= */ true);
+        this(store, cluster, keys, cpu, /* digests= */ true, FactsMemory.NONE);
     }
 
-    private SealedReading(ObjectStore store, String cluster, Keyring keys, Scheduler cpu, boolean digests) {
+    private SealedReading(
+            ObjectStore store, String cluster, Keyring keys, Scheduler cpu, boolean digests, FactsMemory memory) {
         this.digests = digests;
+        this.memory = memory;
         this.store = store;
         this.cluster = cluster;
         this.keys = keys;
@@ -67,7 +74,12 @@ public final class SealedReading {
 
     /** See {@link SealedObjects#withoutDigests}. */
     SealedReading withoutDigests() {
-        return new SealedReading(store, cluster, keys, cpu, /* digests= */ false);
+        return new SealedReading(store, cluster, keys, cpu, /* digests= */ false, memory);
+    }
+
+    /** See {@link SealedObjects#rememberingFacts}. */
+    SealedReading rememberingFacts() {
+        return new SealedReading(store, cluster, keys, cpu, digests, new FactsMemory(REMEMBERED_CHARACTERS));
     }
 
     /** See {@link SealedObjects#file(ObjectName, long, Consumer)}. */
@@ -222,7 +234,7 @@ public final class SealedReading {
 
     /** Does the same for an object that a listing has shown, which spares the request for its length. */
     public Mono<Facts> facts(StoredObject object) {
-        return Mono.defer(() -> factsJson(object.name(), object.sizeBytes()))
+        return memory.of(object, Mono.defer(() -> factsJson(object.name(), object.sizeBytes())))
                 .map(json -> Facts.parse(object.name().value(), json));
     }
 
@@ -262,8 +274,24 @@ public final class SealedReading {
         }
     }
 
+    /** Reads a short range of the content. If it lies directly behind the header, one request fetches both. */
     private Mono<ByteBuffer> bytes(ObjectName name, ByteRange plain, long sealedLength) {
-        return collected(content(name, plain, sealedLength), (int) plain.length());
+        ByteRange sealed = UnsealRange.sealedRange(plain, sealedLength);
+        Flux<ByteBuf> content = sealed.offset() == SealGeometry.HEADER_BYTES
+                ? collected(store.get(name, ByteRange.of(0, sealed.end())), (int) sealed.end())
+                        .flatMapMany(both -> unsealed(name, both, plain, sealedLength))
+                : content(name, plain, sealedLength);
+        return collected(content, (int) plain.length());
+    }
+
+    /** @param beginning of the object, with its header */
+    private Flux<ByteBuf> unsealed(ObjectName name, ByteBuffer beginning, ByteRange plain, long sealedLength) {
+        int headerBytes = SealGeometry.HEADER_BYTES;
+        Flux<ByteBuf> segments = Buffers.of(beginning.slice(headerBytes, beginning.limit() - headerBytes));
+        return Mono.fromCallable(() -> SealHeader.parse(beginning.slice(0, headerBytes)))
+                .onErrorMap(AuthenticationFailed.class, e -> noSealedObject(name, e))
+                .flatMapMany(header -> withKeys(known ->
+                        new UnsealRange(known, context(name), header, plain, sealedLength, cpu).apply(segments)));
     }
 
     /**

@@ -20,6 +20,9 @@ import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.decorator.Meter;
+import io.tidemark.sinks.decorator.MeteredStore;
+import io.tidemark.sinks.decorator.StoreOperation;
 import io.tidemark.sinks.testing.Fault;
 import io.tidemark.sinks.testing.FaultyStore;
 import io.tidemark.sinks.testing.MemoryStore;
@@ -73,6 +76,36 @@ final class SealedObjectsTest {
         assertThat(facts.text("note")).contains("here");
         assertThat(facts.toJson())
                 .isEqualTo(((PutReceipt.Stored) receipt).facts().toJson());
+    }
+
+    @Test
+    void facts_ofASmallObject_takeOneRead() {
+        Meter meter = new Meter();
+        SealedObjects objects = objects(new MeteredStore(store, meter), first);
+        put(objects, new byte[100]);
+
+        assertThat(objects.facts(NAME).map(Facts::size).block()).isEqualTo(100);
+        assertThat(meter.of(StoreOperation.GET).requests()).isEqualTo(1);
+    }
+
+    @Test
+    void rememberedFacts_areReadOnce_andNeverStandInForAMissingOrAnotherObject() {
+        Meter meter = new Meter();
+        SealedObjects objects = objects(new MeteredStore(store, meter), first).rememberingFacts();
+        put(objects, file);
+        Mono<Long> size = objects.facts(NAME).map(Facts::size);
+        assertThat(size.block()).isEqualTo(file.length);
+        long reads = meter.of(StoreOperation.GET).requests();
+
+        assertThat(size.block()).isEqualTo(file.length);
+        assertThat(objects.list("").flatMap(objects.exactly()::facts).blockLast())
+                .isNotNull();
+        assertThat(meter.of(StoreOperation.GET).requests()).isEqualTo(reads);
+
+        store.delete(NAME).block();
+        StepVerifier.create(size).verifyError(ObjectMissing.class);
+        put(objects, new byte[100]);
+        assertThat(size.block()).isEqualTo(100);
     }
 
     @Test

@@ -30,16 +30,23 @@ import reactor.core.scheduler.Scheduler;
 
 /** Reads the small files of the backup that a plan needs: the configuration, {@code pg_control} and the list of databases. */
 final class SmallFiles {
+    private static final int AT_ONCE = 3;
+
     private final Draft draft;
     private final ManifestSurvey survey;
-    private final Scheduler cpu;
+    private final StoredText text;
     private volatile @Nullable DatabaseNames names;
     private volatile @Nullable String settings;
 
     SmallFiles(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         this.draft = draft;
         this.survey = survey;
-        this.cpu = cpu;
+        StoredChunks chunks = new StoredChunks(
+                new PackReader(draft.source().objects(), new ReadingTurns(AT_ONCE)),
+                draft.backup().cluster().systemIdentifier(),
+                survey.packs(),
+                cpu);
+        this.text = new StoredText(chunks, draft.backup().cluster().blockSize());
     }
 
     /**
@@ -49,7 +56,7 @@ final class SmallFiles {
         return Flux.fromIterable(survey.configuration())
                 .transform(inTurn(file -> file.path().equals(RestoredPaths.CONF) && settings != null
                         ? Mono.<String>empty()
-                        : text().read(file)))
+                        : text.read(file)))
                 .startWith(Mono.justOrEmpty(settings))
                 .collectList();
     }
@@ -63,10 +70,10 @@ final class SmallFiles {
         Function<FilePath, Mono<String>> reading = path -> Flux.fromIterable(survey.configuration())
                 .filter(file -> file.path().equals(path))
                 .next()
-                .flatMap(text()::read);
+                .flatMap(text::read);
         var read = awaitOptional(Mono.zip(
                                 Mono.justOrEmpty(survey.storedConfiguration())
-                                        .flatMap(text()::bytes)
+                                        .flatMap(text::bytes)
                                         .map(StoredConfiguration::parse)
                                         .singleOptional(),
                                 reading.apply(RestoredPaths.CONF).singleOptional(),
@@ -87,7 +94,7 @@ final class SmallFiles {
 
     /** Emits {@code pg_control} as the backup has it. */
     Mono<byte[]> control() {
-        return Mono.defer(() -> text().bytes(survey.shared("pg_control")));
+        return Mono.defer(() -> text.bytes(survey.shared("pg_control")));
     }
 
     /**
@@ -114,30 +121,22 @@ final class SmallFiles {
     }
 
     private DatabaseNames readNames() {
-        StoredText text = text();
         byte[] map = await(text.bytes(survey.shared("pg_filenode.map")));
-        return await(
-                rows(text, map).zipWith(sequential(() -> new ReplayedDatabases(draft).find(map)), DatabaseNames::new));
+        return await(rows(map).zipWith(sequential(() -> new ReplayedDatabases(draft).find(map)), DatabaseNames::new));
     }
 
     /** Reads the backup's {@code pg_database}, and no WAL. Blocks. */
     List<StoredDatabase> storedDatabases() {
-        StoredText text = text();
-        return await(rows(text, await(text.bytes(survey.shared("pg_filenode.map")))));
+        return await(rows(await(text.bytes(survey.shared("pg_filenode.map")))));
     }
 
-    private Mono<List<StoredDatabase>> rows(StoredText text, byte[] map) {
+    private Mono<List<StoredDatabase>> rows(byte[] map) {
         return text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
                 .map(heap -> StoredDatabase.rows(heap, draft.backup().cluster().blockSize(), survey::hasFilesOf));
     }
 
-    /** Returns a new reader that sends one request to the repository at a time. */
+    /** Returns the reader of small files. Most of them lie side by side, so one request serves many. */
     StoredText text() {
-        StoredChunks chunks = new StoredChunks(
-                new PackReader(draft.source().objects(), new ReadingTurns(1)),
-                draft.backup().cluster().systemIdentifier(),
-                survey.packs(),
-                cpu);
-        return new StoredText(chunks, draft.backup().cluster().blockSize());
+        return text;
     }
 }

@@ -18,12 +18,16 @@ import java.util.function.Supplier;
  *     digests
  */
 public record RestoreSource(String name, ObjectStore store, SealedObjects objects, Supplier<PageDigests> pageDigests) {
-    /** @param repository lent: the caller closes it after the restore */
+    /**
+     * Several steps of a plan need the facts of each WAL segment, so they are remembered.
+     *
+     * @param repository lent: the caller closes it after the restore
+     */
     public static RestoreSource of(Repository repository) {
         return new RestoreSource(
                 repository.name(),
                 repository.store(),
-                repository.objects(),
+                repository.objects().rememberingFacts(),
                 () -> repository.derivations().pages());
     }
 
