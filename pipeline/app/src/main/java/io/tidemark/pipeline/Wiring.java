@@ -36,6 +36,7 @@ public final class Wiring {
 
     /** Returns the context of a command that has this process to itself. */
     static CommandContext context(GlobalOptions options, Console streams, Contract contract) {
+        new LateFailures(LateFailures::log).install();
         Console console = streams.with(options.verbosity());
         return context(
                 new Engine(Clock.systemUTC(), System.getenv()),

@@ -1,0 +1,37 @@
+package io.tidemark.pipeline;
+
+import io.tidemark.pipeline.cli.command.ExitCode;
+import java.util.function.Consumer;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Hooks;
+import reactor.util.Loggers;
+
+/**
+ * Takes the failures that arrive after their flow has ended. If several requests run side by side, a damaged object or a lost store makes
+ * all of them fail. The flow reports the first failure, and Reactor would log each other one as an error, with its stack.
+ */
+final class LateFailures implements Consumer<Throwable> {
+    private final Consumer<Throwable> bugs;
+
+    /** @param bugs gets the failures that no code expects */
+    LateFailures(Consumer<Throwable> bugs) {
+        this.bugs = bugs;
+    }
+
+    /** Applies to all flows of this process, in place of what was installed before. */
+    void install() {
+        Hooks.resetOnErrorDropped();
+        Hooks.onErrorDropped(this);
+    }
+
+    static void log(Throwable bug) {
+        Loggers.getLogger(LateFailures.class).error("a step failed after its operation had ended", bug);
+    }
+
+    @Override
+    public void accept(Throwable late) {
+        if (ExitCode.of(Exceptions.unwrap(late)) == ExitCode.BUG) {
+            bugs.accept(late);
+        }
+    }
+}
