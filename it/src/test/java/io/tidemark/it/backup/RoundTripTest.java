@@ -8,14 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Makes a {@link RoundTrip} through a directory and through a bucket. {@link RoundTripVersionsTest} has the other versions of PostgreSQL. */
+/** Makes a {@link RoundTrip} through a bucket. {@link RoundTripVersionsTest} makes it through directories, for the other versions of PostgreSQL. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class RoundTripTest {
-    @Test
-    void destroyedCluster_isRestoredToItsLastCommit(TestEnvironment environment) throws Exception {
-        RoundTrip.run(new Cluster(environment, 17, List.of("local")), 1, BackupSource.ONLINE);
-    }
-
     @Test
     void destroyedCluster_isRestoredFromABucket(TestEnvironment environment, S3Servers servers) throws Exception {
         RoundTrip.run(

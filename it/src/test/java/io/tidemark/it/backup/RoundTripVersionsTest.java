@@ -24,6 +24,7 @@ final class RoundTripVersionsTest {
                 Arguments.of(18, 16, BackupSource.ONLINE)));
         if (Effort.atLeast(100)) {
             all.add(Arguments.of(17, 1, BackupSource.STOPPED));
+            all.add(Arguments.of(17, 1, BackupSource.ONLINE));
             for (int major = 15; major < Cluster.NEWEST; major++) {
                 all.add(Arguments.of(major, major == 17 ? 16 : 1, BackupSource.ONLINE));
                 all.add(Arguments.of(major, 64, BackupSource.ONLINE));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A corrupt segment must not stop a restore whose target lies before it. The plan reads the last segment, and PostgreSQL reads
+ * A corrupt or missing segment must not stop a restore whose target lies before it. The plan reads the last segment, and PostgreSQL reads
  * ahead of the replay.
  */
 @ExtendWith(TestEnvironment.Provided.class)
@@ -63,7 +63,7 @@ final class DamageBehindTargetTest {
     }
 
     @Test
-    void corruptLastSegment_stopsOnlyTheRestoresThatNeedIt() throws Exception {
+    void corruptOrMissingSegment_stopsOnlyTheRestoresThatNeedIt() throws Exception {
         cut(segments.get(2));
 
         assertThat(cluster.recovered("time", "--time", ledger.commit(5).time())).isEqualTo(ledger.stateAfter(5));
@@ -76,6 +76,9 @@ final class DamageBehindTargetTest {
                 .matcher(assertRefused("--time", ledger.commit(6).time()));
         assertThat(hint.find()).isTrue();
         assertThat(cluster.recovered("hint", "--lsn", hint.group(1))).isEqualTo(ledger.stateAfter(6));
+
+        Files.delete(segments.get(0));
+        assertThat(cluster.recovered("before-a-gap", "--immediate")).isEqualTo(ledger.stateAfter(2));
     }
 
     @Test

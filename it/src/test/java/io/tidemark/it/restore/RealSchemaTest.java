@@ -83,7 +83,7 @@ final class RealSchemaTest {
         }
         String odd =
                 "CREATE TABLE \"größe\" (\"für\" text PRIMARY KEY); INSERT INTO \"größe\" VALUES ('Müller'), ('\u0081');";
-        sql("bytes", encryption() + odd + "CREATE TABLE locked AS TABLE \"größe\";");
+        sql("bytes", encryption() + odd + "CREATE TABLE locked AS TABLE \"größe\"; CREATE TABLE free AS TABLE locked;");
         sql("bytes", """
             CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
             CREATE TRIGGER stamp BEFORE INSERT ON locked FOR EACH ROW EXECUTE FUNCTION stamp();""");
@@ -192,6 +192,12 @@ final class RealSchemaTest {
                 .doesNotContain("storedNames");
         assertSucceeds(load("b%FCro", "-1", "-f", "windows.sql"));
         assertThat(sql("b%FCro", rows)).isEqualTo("4dfc6c6c6572\n81");
+    }
+
+    @Test
+    void copyThatIsPrintedForACsvFile_namesTheEncodingOfTheDatabase() {
+        assertThat(extract("--table", "bytes.public.free", "--name", "sound", "--out", "free.csv"))
+                .contains("FROM STDIN (FORMAT csv, HEADER, ENCODING sql_ascii)");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tidemark.it.s3;
 
+/** Runs the contract over TLS. {@link MinioContractTest} runs it over plain HTTP. */
 final class S3ProxyTlsContractTest extends ServerContract {
     private final S3Servers servers;
 
