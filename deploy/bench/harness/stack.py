@@ -53,10 +53,14 @@ class Stack:
     def measure(self, participants: list[Participant], rounds: int) -> None:
         try:
             self._make()
+            if self.given.predictions:
+                self._predictions(participants[0])
+                return
             for index, (kind, number, tool) in enumerate(alternated(participants, self.given.warm_up, rounds, 0)):
                 self.turn = {"kind": kind, "round": number}
                 self._prepare(tool, index)
-                self._day(tool)
+                self._back_up(tool)
+                self._recover(tool, self._archive(tool))
         finally:
             for data in (self.copy, self.data):
                 if os.path.exists(os.path.join(data, "postmaster.pid")):
@@ -98,17 +102,39 @@ class Stack:
         self.server.sql("CHECKPOINT")
         self.server.archive_with(f"while [ -e {shlex.quote(self.hold)} ]; do sleep 0.02; done\n{tool.archive_command()}")
 
-    def _day(self, tool: Participant) -> None:
+    def _predictions(self, tool: Participant) -> None:
+        """Compares the times in a restore's plan with the restore and its replay, after rehearsals with little WAL and with all of it."""
+        if not isinstance(tool, TidemarkOnStack):
+            raise RunFailed("only Tidemark predicts times")
+        self.turn = {"kind": "prediction", "round": 0}
+        self._prepare(tool, 0)
+        self._back_up(tool)
+        tool.rehearse(self.given.postgres)
+        rows = self._archive(tool)
+        plans = {"before the backlog": tool.predicted_seconds(self.copy)}
+        tool.rehearse(self.given.postgres)
+        plans["after the backlog"] = tool.predicted_seconds(self.copy)
+        self._recover(tool, rows)
+        measured = sum(line["wall"] for line in self.results.lines if line["scenario"] in (RESTORE, REPLAY))
+        self.results.show(f"\nThe restore and its replay took {measured:.1f} s.\n\n| rehearsal | the plan's time | divided by the measured one |\n|---|---|---|")
+        for when, seconds in plans.items():
+            self.results.show(f"| {when} | not printed | |" if seconds is None else f"| {when} | {seconds} s | {seconds / measured:.2f} |")
+
+    def _back_up(self, tool: Participant) -> None:
         self._step(FULL, tool, tool.backup())
         change_rows(self.server, 100, in_ranges=True)
         self.server.sql("CHECKPOINT")
         self.server.archived()
         self._step(INCREMENTAL, tool, tool.backup_again())
 
+    def _archive(self, tool: Participant) -> str:
+        """Returns the rows that a recovery must find."""
         rows = self._write_backlog(tool)
         waits = f"ls {shlex.quote(self.status)} | grep -q '[.]ready$'"
         self._step(ARCHIVE, tool, f"rm {shlex.quote(self.hold)}; while {waits}; do sleep 0.05; done")
+        return rows
 
+    def _recover(self, tool: Participant, rows: str) -> None:
         self._empty_copy()
         self._step(RESTORE, tool, tool.restore(self.copy))
         self._replay(tool, tool.name, rows)

@@ -1,5 +1,6 @@
 """Both tools as they run beside pg_tde with encrypted WAL, a key server and a bucket."""
 
+import json
 import os
 import shlex
 import signal
@@ -7,6 +8,7 @@ from typing import Any
 
 from .keyserver import KeyServer
 from .measure import descendants
+from .server import USER
 from .tools import PgBackRestBucket, TidemarkBucket
 
 
@@ -39,6 +41,15 @@ class TidemarkOnStack(TidemarkBucket):
 
     def _init_options(self) -> list[str]:
         return ["--create-keys"]
+
+    def rehearse(self, binaries: str) -> None:
+        self._run(["--config", self.configuration, "rehearse", "--scratch", self.home, "--pg-bin", binaries, "--role", USER])
+
+    def predicted_seconds(self, target: str) -> int | None:
+        """Returns the time that the plan of a restore prints; None if it prints none."""
+        said = self._run(["--config", self.configuration, "restore", "--to", target, "--dry-run", "--json"])
+        estimate = json.loads(said[said.index('{"'):])["estimate"]
+        return None if estimate["rough"] else int(estimate["seconds"])
 
     def cool_down(self) -> None:
         if os.path.exists(self.configuration):
