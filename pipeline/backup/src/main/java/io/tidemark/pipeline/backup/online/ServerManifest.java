@@ -17,6 +17,7 @@ import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.stage.tar.TarEntry;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -146,7 +146,7 @@ public final class ServerManifest implements AutoCloseable {
 
     /** Checks the last line, which has the SHA-256 of everything before it. */
     private void requireChecksum() throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = DigestStage.newSha256();
         long before = Math.max(0, length - MAX_LAST_LINE);
         try (InputStream in = content()) {
             skip(new DigestInputStream(in, digest), before);
@@ -224,13 +224,5 @@ public final class ServerManifest implements AutoCloseable {
     // PostgreSQL prints the bytes in the order in which they lie in memory, the lowest first.
     private static int crc(String hex) {
         return Integer.reverseBytes(Integer.parseUnsignedInt(hex, 16));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -5,13 +5,13 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.piece.Evidence;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.stage.DigestStage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 
@@ -27,7 +27,7 @@ public final class ServerManifestWriter {
     private static final int SECOND_VERSION = 17;
 
     private final ServerManifest into;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = DigestStage.newSha256();
     private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
     private String before = "\n";
 
@@ -112,13 +112,5 @@ public final class ServerManifestWriter {
 
     private static String encoded(byte[] raw) {
         return "\"Encoded-Path\": \"" + HexFormat.of().formatHex(raw) + "\"";
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -15,11 +15,11 @@ import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.stage.ContentDigest;
+import io.tidemark.pipeline.stage.DigestStage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class ManifestBuilder {
     private static final int MAX_INDEX_CHARACTERS = 256 << 10;
 
     private final ManifestWriter writer = new ManifestWriter();
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = DigestStage.newSha256();
     private final ByteArrayOutputStream frame = new ByteArrayOutputStream(FRAME_BYTES + (64 << 10));
     private final Spill.Writer content;
     private final ZstdCompressCtx zstd;
@@ -179,13 +179,5 @@ public final class ManifestBuilder {
             characters += path == null ? 0 : path.bytes().length;
         }
         return characters;
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -3,9 +3,9 @@ package io.tidemark.pipeline.catalog.manifest;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Kind;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.DigestStage;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.Consumer;
@@ -24,7 +24,7 @@ final class ManifestParser {
 
     private final String manifest;
     private final ManifestChecks checks = new ManifestChecks();
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = DigestStage.newSha256();
     private byte[] line = new byte[FIRST_LINE_BYTES];
     private int length;
     private long number = 1;
@@ -117,13 +117,5 @@ final class ManifestParser {
 
     private IntegrityFailed failed(String what, @Nullable Throwable cause) {
         return new IntegrityFailed("manifest " + manifest + ", line " + number + ": " + what, cause);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("a Java without SHA-256", e);
-        }
     }
 }

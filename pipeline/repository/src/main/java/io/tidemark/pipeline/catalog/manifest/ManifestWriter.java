@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.catalog.manifest;
 
+import io.tidemark.pipeline.stage.DigestStage;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -9,7 +9,7 @@ import java.util.HexFormat;
  */
 public final class ManifestWriter {
     private final ManifestChecks checks = new ManifestChecks();
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = DigestStage.newSha256();
 
     /**
      * Returns the bytes of the line.
@@ -49,13 +49,5 @@ public final class ManifestWriter {
     /** Returns the last line, with the counts of all others. */
     public ManifestLine.Footer footer() {
         return checks.counted(HexFormat.of().formatHex(digest.digest()));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("a Java without SHA-256", e);
-        }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
@@ -78,7 +78,7 @@ final class UndoScript implements AutoCloseable {
                 .replace("@ENCODING@", target.encoding().name())
                 .replace("@ENCRYPTED@", Boolean.toString(target.isEncrypted()));
         this.encoding = target.encoding();
-        this.sha256 = sha256();
+        this.sha256 = DigestStage.newSha256();
         this.end = steps.substring(steps.indexOf(ROWS) + ROWS.length());
         random.nextBytes(salt);
         this.out = new BufferedOutputStream(Files.newOutputStream(file));
@@ -88,14 +88,6 @@ final class UndoScript implements AutoCloseable {
     private static String resource(String name) throws IOException {
         try (InputStream in = requireNonNull(UndoScript.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 
