@@ -68,7 +68,7 @@ public final class SetupCommand implements Verb {
             names = "--recovery-key",
             paramLabel = "FILE",
             description =
-                    "Where the private recovery key goes. Without it setup asks; with --yes it goes beside the configuration. With --adopt: where it is, if the restore has not used it from there.")
+                    "Where the private recovery key goes: a new file, or a directory that exists. Without it setup asks; with --yes it goes beside the configuration. With --adopt: where it is, if the restore has not used it from there.")
     @Nullable
     Path recoveryKey;
 

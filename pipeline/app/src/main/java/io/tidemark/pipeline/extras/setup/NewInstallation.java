@@ -13,7 +13,6 @@ import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
 import java.io.IOException;
@@ -178,16 +177,7 @@ public final class NewInstallation {
 
     /** Fails unless this user may make files in a directory, or may make the directory. */
     public static void requireWritable(Path directory) {
-        Path existing = directory;
-        while (existing != null && !Files.exists(existing)) {
-            existing = existing.getParent();
-        }
-        if (existing == null || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
-            String user = System.getProperty("user.name");
-            throw new UsageError(
-                    "user " + user + " may not write to " + directory,
-                    "sudo install -d -m 0700 -o " + ShellWord.of(user) + " " + ShellWord.of(directory.toString()));
-        }
+        WritablePlace.require(directory);
     }
 
     /** Makes a directory that only this user can read, unless it exists. */

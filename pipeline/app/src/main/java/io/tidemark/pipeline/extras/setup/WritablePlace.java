@@ -1,0 +1,43 @@
+package io.tidemark.pipeline.extras.setup;
+
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Checks that {@code setup} may write into a directory, and says how to get one. Blocks. */
+final class WritablePlace {
+    private static final String OWN = "tidemark";
+
+    private WritablePlace() {}
+
+    /** Fails unless this user may make files in a directory, or may make the directory. */
+    static void require(Path directory) {
+        Path existing = existing(directory);
+        if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+            String user = System.getProperty("user.name");
+            throw new UsageError("user " + user + " may not write to " + directory, hint(directory, user));
+        }
+    }
+
+    /** {@code install -d} also changes the owner and the mode of a directory that exists. That must not happen to one like {@code /run}. */
+    static String hint(Path directory, String user) {
+        Path existing = existing(directory);
+        if (!Files.isDirectory(existing)) {
+            return existing + " is not a directory: name another place";
+        }
+        String install = "sudo install -d -m 0700 -o " + ShellWord.of(user) + " ";
+        if (!existing.equals(directory)) {
+            return install + ShellWord.of(directory.toString());
+        }
+        return directory.endsWith(OWN)
+                ? "sudo chown " + ShellWord.of(user) + " " + ShellWord.of(directory.toString())
+                : "name a directory that only Tidemark uses. For example, make this one: " + install
+                        + ShellWord.of(directory.resolve(OWN).toString());
+    }
+
+    private static Path existing(Path path) {
+        Path parent = path.getParent();
+        return parent == null || Files.exists(path) ? path : existing(parent);
+    }
+}
