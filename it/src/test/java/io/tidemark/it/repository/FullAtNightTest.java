@@ -104,6 +104,16 @@ final class FullAtNightTest {
             leaveFree(0);
             String seen = cluster.run("info").said() + check();
 
+            assertThat(cluster.run("expire", "--set=cluster.prod.retention.window=14d")
+                            .errors())
+                    .contains(
+                            "has only",
+                            "--dry-run",
+                            "cluster.prod.retention.window=1d",
+                            "cluster.prod.retention.grace=0s");
+            assertThat(cluster.run("expire", "--dry-run", "--set=cluster.prod.retention.window=1d", ONLY_THE_LAST[1])
+                            .output())
+                    .contains("would be deleted");
             cluster.run("expire", ONLY_THE_LAST);
 
             assertThat(free()).isGreaterThan(3 << 20);

@@ -75,6 +75,9 @@ final class SafeExpiryTest {
         assertThat(said).containsPattern("kept +" + afterGap);
         Programs.Outcome refused = cluster.product().run("expire", afterGap, RULE + "window=14d");
         assertThat(refused.exit()).as(refused.said()).isEqualTo(8);
+        assertThat(refused.errors())
+                .contains("cluster.prod.retention.window=1d")
+                .doesNotContain("--release");
     }
 
     @Test

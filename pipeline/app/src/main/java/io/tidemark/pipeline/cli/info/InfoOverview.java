@@ -99,7 +99,7 @@ final class InfoOverview {
 
     private static String note(Backup backup) {
         if (backup.state() == State.UNFINISHED) {
-            return "running or interrupted";
+            return "running, interrupted or failed";
         }
         return backup.held() ? "held" : backup.expiring() == null ? "" : "expired";
     }

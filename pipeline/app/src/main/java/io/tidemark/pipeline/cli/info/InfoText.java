@@ -267,7 +267,7 @@ final class InfoText {
             case COMPLETE -> backup.label() + "  " + text(backup.header()) + size + standing(backup);
             case REMOVED -> backup.label() + "  removed, what is left of it is being deleted" + size;
             case ABANDONED -> backup.label() + "  abandoned" + size;
-            case UNFINISHED -> backup.label() + "  running or interrupted, no manifest" + size;
+            case UNFINISHED -> backup.label() + "  running, interrupted or failed: no manifest" + size;
             case UNREADABLE ->
                 backup.label() + "  manifest cannot be read: " + Printable.of(String.valueOf(backup.problem()));
         };

@@ -1,9 +1,14 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.Console.Weight;
@@ -19,6 +24,8 @@ import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport.Standing;
+import io.tidemark.pipeline.maintenance.retention.RetentionProof;
+import io.tidemark.sinks.StoreException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,11 +130,11 @@ public final class ExpireCommand implements Verb {
             return told(reports);
         }
         expire.run(repositories, label(unwanted), mode, print);
-        requireExpired(reports, label(unwanted));
+        requireExpired(context, reports, label(unwanted));
         return told(reports);
     }
 
-    private static void requireExpired(List<ExpiryReport> reports, BackupLabel label) {
+    private static void requireExpired(CommandContext context, List<ExpiryReport> reports, BackupLabel label) {
         if (reports.isEmpty()) {
             throw new UsageError(
                     "no repository has a complete backup " + label,
@@ -139,11 +146,38 @@ public final class ExpireCommand implements Verb {
                     throw new RefusedForSafety(
                             "backup " + label + " stays in repository \"" + report.repository() + "\": "
                                     + backup.reasons().get(0),
-                            "`tidemark backup` takes a newer one, and " + ShownCommand.of("expire", "--release", label)
-                                    + " ends a hold");
+                            wayOut(context, report, backup));
                 }
             }
         }
+    }
+
+    private static String wayOut(CommandContext context, ExpiryReport report, ExpiryReport.Outcome backup) {
+        return switch (backup.reasons().get(0)) {
+            case RetentionProof.HELD -> ShownCommand.of("expire", "--release", backup.label()) + " ends the hold";
+            case RetentionProof.WINDOW_NEEDS_IT -> shorterWindow(context, report.repository());
+            default -> "`tidemark backup` takes a newer one";
+        };
+    }
+
+    private static String shorterWindow(CommandContext context, String repository) {
+        String ofCluster = "cluster." + context.cluster().name() + ".retention.";
+        RetentionRules own =
+                context.configuration().repositories(List.of(repository)).get(0).retention();
+        String rules = own.isPolicy() ? "repository." + repository + ".retention." : ofCluster;
+        return "see what a shorter window would free, with "
+                + ShownCommand.of("expire", "--dry-run", "--repository", repository)
+                        .and("--set", rules + "window=1d", "--set", ofCluster + "grace=0s");
+    }
+
+    /** The rules alone seldom free anything on a disk that has filled under them. */
+    private static void tellIfStillFull(CommandContext context, RepositorySettings repository) {
+        awaitOptional(context.store(context.cluster(), repository).space().onErrorComplete(StoreException.class))
+                .filter(space -> space.freeBytes() < Health.LEAST_FREE_BYTES)
+                .ifPresent(space -> context.console()
+                        .remark("repository \"" + repository.name() + "\" has only " + Amounts.size(space.freeBytes())
+                                + " free: " + shorterWindow(context, repository.name())
+                                + "; the steps are in docs/operate/expiry.md"));
     }
 
     private static void applyRules(
@@ -172,6 +206,9 @@ public final class ExpireCommand implements Verb {
         untouched.forEach(repository -> context.console()
                 .remark("no rule applies to repository \"" + repository.name() + "\", so nothing is deleted there"));
         expire.run(ruled, null, mode, print);
+        if (!mode.isDryRun()) {
+            ruled.forEach(repository -> tellIfStillFull(context, repository));
+        }
     }
 
     private static BackupLabel label(String text) {

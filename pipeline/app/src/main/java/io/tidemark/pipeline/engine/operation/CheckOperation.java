@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.CheckRun;
 import io.tidemark.pipeline.check.ClusterState;
 import io.tidemark.pipeline.check.HealthProbe;
+import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.host.CertificatesProbe;
 import io.tidemark.pipeline.check.host.ConfigurationProbe;
 import io.tidemark.pipeline.check.host.DataDirectoryProbe;
@@ -197,7 +198,8 @@ public final class CheckOperation {
                             "pg_wal",
                             dataDirectory.resolve("pg_wal"),
                             server.map(known -> new SpaceProbe.Need(
-                                    known.number("max_wal_size").orElse(0) << 20, "less than max_wal_size,"))));
+                                    known.number("max_wal_size").orElse(0) << 20, "less than max_wal_size,")),
+                            "make room now, but delete no file in pg_wal: PostgreSQL stops when this disk is full"));
         }
     }
 
@@ -245,7 +247,8 @@ public final class CheckOperation {
                                         repository
                                                 .lastBackupBytes()
                                                 .map(bytes ->
-                                                        new SpaceProbe.Need(bytes, "less than the last backup's")))));
+                                                        new SpaceProbe.Need(bytes, "less than the last backup's")),
+                                        "archiving stops when the disk is full: " + Health.MAKE_ROOM)));
             }
         }
     }

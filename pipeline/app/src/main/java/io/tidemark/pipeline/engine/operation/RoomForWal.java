@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.repair.Repair;
@@ -74,7 +75,7 @@ final class RoomForWal extends ForwardingStore {
                 buffer.release();
                 sink.error(new StoreFull(
                         "the backup does not fit into " + repository + ": the last " + WaitingWal.size(room)
-                                + " of its disk stay free for WAL\nHINT: enlarge the disk, or make room with `tidemark expire`",
+                                + " of its disk stay free for WAL\nHINT: " + Health.MAKE_ROOM,
                         null));
             }
         }));

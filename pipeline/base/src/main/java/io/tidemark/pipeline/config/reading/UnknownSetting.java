@@ -77,6 +77,14 @@ final class UnknownSetting {
         if (nearest.isPresent()) {
             return "no setting " + written + "; nearest: " + nearest.get();
         }
+        List<String> whole = Settings.ALL.stream()
+                .map(Setting::pattern)
+                .filter(pattern -> pattern.endsWith(".*." + written))
+                .map(pattern -> pattern.replace("*", "<name>"))
+                .toList();
+        if (!whole.isEmpty()) {
+            return "no setting " + written + "; its whole name is " + String.join(" or ", whole);
+        }
         List<String> known = key;
         while (!known.isEmpty() && !Settings.isGroup(known)) {
             known = known.subList(0, known.size() - 1);

@@ -255,6 +255,13 @@ final class ConfigurationReaderTest {
     }
 
     @Test
+    void settingOfACluster_withoutItsCluster_getsItsWholeName() {
+        assertThat(faults("retention: { grace: 0s }", NO_ENVIRONMENT))
+                .containsExactly(
+                        "tidemark.yaml:1: no setting retention.grace; its whole name is cluster.<name>.retention.grace");
+    }
+
+    @Test
     void allFaults_areReportedAtOnce_withWhatWasExpected() {
         String yaml = """
             cluster:

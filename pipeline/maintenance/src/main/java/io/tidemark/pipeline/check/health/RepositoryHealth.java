@@ -55,7 +55,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
             found.warn(
                     Concern.REPOSITORY_FULL,
                     repository + " has only " + WaitingWal.size(repository.freeBytes()) + " free",
-                    "enlarge the disk, or make room with `tidemark expire`");
+                    Health.MAKE_ROOM);
         }
         Outlook outlook = repository.outlook();
         if (outlook == null) {

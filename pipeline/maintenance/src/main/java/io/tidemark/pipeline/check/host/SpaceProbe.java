@@ -18,8 +18,9 @@ import reactor.core.publisher.Mono;
  *
  * @param what the place, for people
  * @param need the space that should be free; empty if it is not known
+ * @param remedy the hint if the disk is full
  */
-public record SpaceProbe(String what, Path directory, Mono<Need> need) implements Probe {
+public record SpaceProbe(String what, Path directory, Mono<Need> need, String remedy) implements Probe {
     public static final String NAME = "space";
 
     private static final long LEAST_INODES = 1000;
@@ -54,8 +55,9 @@ public record SpaceProbe(String what, Path directory, Mono<Need> need) implement
             return Finding.failed(
                     NAME,
                     FailureKind.STORE,
-                    where + " is full: " + free + inodes(inodes),
-                    "make room now: archiving stops, and then PostgreSQL, when pg_wal is full too");
+                    where + " is full, or has less than " + WaitingWal.size(Health.LEAST_FREE_BYTES) + " left: " + free
+                            + inodes(inodes),
+                    remedy);
         }
         if (inodes.isPresent() && inodes.getAsLong() < LEAST_INODES) {
             return Finding.warning(

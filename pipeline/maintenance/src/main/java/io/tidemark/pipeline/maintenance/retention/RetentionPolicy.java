@@ -107,6 +107,7 @@ public final class RetentionPolicy {
                 wal.addAll(ownWal(backup, timelines));
             }
         }
+        explainLongBreak(counted, reasons);
         return new RetentionDecision(reasons.verdicts(), wal, decided(backups, timelines, doubtful), window);
     }
 
@@ -229,18 +230,32 @@ public final class RetentionPolicy {
      * show it.
      */
     private static Instant before(List<DatedBackup> counted, Duration length) {
+        return counted.get(counted.size() - (endsWithLongBreak(counted, length) ? 2 : 1))
+                .stopped()
+                .minus(length);
+    }
+
+    private static boolean endsWithLongBreak(List<DatedBackup> counted, Duration length) {
         int count = counted.size();
-        Instant newest = counted.get(count - 1).stopped();
         if (count < 2) {
-            return newest.minus(length);
+            return false;
         }
         Instant second = counted.get(count - 2).stopped();
-        Duration gap = Duration.between(second, newest);
+        Duration gap = Duration.between(second, counted.get(count - 1).stopped());
         Duration usual = count < 3
                 ? Duration.ZERO
                 : Duration.between(counted.get(count - 3).stopped(), second);
-        boolean broken = gap.compareTo(length) > 0 && gap.compareTo(usual.plus(usual)) > 0;
-        return (broken ? second : newest).minus(length);
+        return gap.compareTo(length) > 0 && gap.compareTo(usual.plus(usual)) > 0;
+    }
+
+    /** Somebody who needs room has to know why more is kept than the rules say. */
+    private void explainLongBreak(List<DatedBackup> counted, Reasons reasons) {
+        if (Stream.of(rules.within(), rules.window())
+                .anyMatch(length -> length != null && endsWithLongBreak(counted, length))) {
+            reasons.add(
+                    counted.get(counted.size() - 1),
+                    "it came after an unusually long break, so the rules count back from the backup before it until you take one more");
+        }
     }
 
     private static Set<SystemTimeline> decided(

@@ -30,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * It does no I/O.
  */
 public final class RetentionProof {
+    /** Two of the {@link #objection}s. */
+    public static final String HELD = "it is held";
+
+    public static final String WINDOW_NEEDS_IT =
+            "no other backup reaches all moments of retention.window that it reaches";
+
     private final RetentionPolicy policy;
     private final List<KnownTimeline> timelines;
     private final List<KnownTimeline> lines;
@@ -127,7 +133,7 @@ public final class RetentionProof {
     public Optional<String> objection(
             DatedBackup unwanted, List<DatedBackup> others, @Nullable SystemTimeline latest, Instant now) {
         if (unwanted.held()) {
-            return Optional.of("it is held");
+            return Optional.of(HELD);
         }
         if (newestSound(others, other -> other.system().equals(latest == null ? unwanted.system() : latest.system()))
                 .isEmpty()) {
@@ -149,8 +155,7 @@ public final class RetentionProof {
                 Stream.concat(others.stream(), Stream.of(unwanted)).toList();
         boolean isNeeded = policy.hasWindow()
                 && decide(all, now).window().stream().anyMatch(base -> isNeeded(unwanted, others, base));
-        return Optional.of("no other backup reaches all moments of retention.window that it reaches")
-                .filter(why -> isNeeded);
+        return Optional.of(WINDOW_NEEDS_IT).filter(why -> isNeeded);
     }
 
     private boolean isNeeded(DatedBackup backup, List<DatedBackup> others, WindowNeeds.Base base) {

@@ -316,7 +316,7 @@ final class HostProbesTest {
 
     @Test
     void roomForTheNextBackup_isJudgedByTheLast() {
-        SpaceProbe probe = new SpaceProbe("repository \"a\"", directory, Mono.empty());
+        SpaceProbe probe = new SpaceProbe("repository \"a\"", directory, Mono.empty(), "make room");
         Optional<SpaceProbe.Need> last = Optional.of(new SpaceProbe.Need(10L << 30, "less than the last backup's"));
 
         assertThat(probe.judged(new Space(20L << 30, 100L << 30, OptionalLong.of(1_000_000)), last)
@@ -340,8 +340,8 @@ final class HostProbesTest {
 
     @Test
     void spaceOfADirectory_isReadWithItsInodesWhereThereIsANumber() {
-        SpaceProbe here = new SpaceProbe("here", directory, Mono.empty());
-        SpaceProbe gone = new SpaceProbe("gone", directory.resolve("none"), Mono.empty());
+        SpaceProbe here = new SpaceProbe("here", directory, Mono.empty(), "make room");
+        SpaceProbe gone = new SpaceProbe("gone", directory.resolve("none"), Mono.empty(), "make room");
 
         assertThat(findings(here))
                 .singleElement()

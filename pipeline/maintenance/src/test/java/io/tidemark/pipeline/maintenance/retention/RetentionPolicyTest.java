@@ -226,6 +226,8 @@ final class RetentionPolicyTest {
 
         backups.add(backup(later.toString()));
         assertThat(kept(policy.decide(backups, List.of(), later))).containsAll(before);
+        assertThat(policy.decide(backups, List.of(), later).verdicts().get(10).reasons())
+                .anyMatch(reason -> reason.contains("unusually long break") && reason.contains("one more"));
 
         backups.add(backup(later.plus(Duration.ofDays(1)).toString()));
         assertThat(kept(policy.decide(backups, List.of(), later.plus(Duration.ofDays(1)))))
