@@ -64,6 +64,10 @@ final class UndoTest {
         assertThat(undo.output())
                 .contains(
                         "public.orders: 90 deleted rows", "public.items: 270 deleted rows", "session_replication_role");
+        Cluster.execute(session, "ALTER TABLE items RENAME TO elsewhere");
+        assertThat(bench.psql("undo.sql").errors())
+                .contains("database postgres has no table public.items", "Connect psql");
+        Cluster.execute(session, "ALTER TABLE elsewhere RENAME TO items");
         Files.writeString(
                 bench.files.resolve("cut.sql"),
                 Files.readString(bench.files.resolve("undo.sql")).replaceFirst("(?s)secret row 50.*", ""));

@@ -65,7 +65,8 @@ final class TableSearch {
                 .toList();
         List<String> all = new ArrayList<>(notes);
         if (!isKnown) {
-            all.add("Neither a backup nor the WAL names a table " + wanted.table() + " in that time.");
+            all.add("Neither a backup nor the WAL names a table " + wanted.table()
+                    + " in that time. Write TABLE, SCHEMA.TABLE or DATABASE.SCHEMA.TABLE.");
         } else if (count > changes.size()) {
             all.add(count
                     + " transactions changed the table. Those with the most inserted, updated and deleted rows are shown, at most "

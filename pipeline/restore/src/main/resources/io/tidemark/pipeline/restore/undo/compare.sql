@@ -127,7 +127,11 @@ END $$;
 -- Fails unless a table still has the columns that the transaction knew. Returns it with all that the later steps need.
 CREATE FUNCTION pg_temp.undo_open(t pg_temp.undo_table) RETURNS pg_temp.undo_table LANGUAGE plpgsql AS $$
 BEGIN
-    t.relation := t.name::regclass;
+    t.relation := to_regclass(t.name);
+    IF t.relation IS NULL THEN
+        RAISE 'database % has no table %; nothing was changed', quote_ident(current_database()), t.name
+            USING HINT = 'Connect psql to the database that tidemark extract has named. If the table was renamed since, give it its old name.';
+    END IF;
     EXECUTE format('LOCK TABLE ONLY %s IN ROW EXCLUSIVE MODE', t.relation);
     PERFORM pg_temp.undo_read_columns(t);
     IF pg_temp.undo_columns(t, '%s %s', ', ', 'old') <> t.definition THEN

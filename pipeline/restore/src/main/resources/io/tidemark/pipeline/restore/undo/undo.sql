@@ -119,7 +119,7 @@ END $$;
 SELECT n AS undo_objects, n > 0 AS undo_has_objects FROM pg_temp.undo_large_objects() n \gset
 SELECT count(*) > 0 AS undo_has_added, coalesce(string_agg(t.name || '.' || c.name, ', ' ORDER BY tab, n), '') AS undo_added
     FROM pg_temp.undo_table t JOIN pg_temp.undo_column c USING (tab) WHERE is_added \gset
-SELECT t.name AS "table", inserted, set_back, deleted, conflicts AS left_out FROM pg_temp.undo_table t, pg_temp.undo_counts(t);
+SELECT t.name AS "table", inserted, set_back, deleted, left_wrong AS left_out FROM pg_temp.undo_table t, pg_temp.undo_counts(t);
 -- The session may go on, and run the script again.
 DISCARD TEMP;
 COMMIT;
