@@ -22,6 +22,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -118,6 +120,12 @@ final class PatroniWithKmsTest {
                 .contains("archive-get --standby", "patroni replica", "tidemark-waldump", "slots: {'tidemark'");
         must("db1", "psql -c 'CREATE TABLE written (id integer PRIMARY KEY)'");
         startService("db1");
+        addOtherNodes();
+        awaitHealth("db1");
+        follow("4. Add");
+    }
+
+    private void addOtherNodes() throws IOException {
         for (String node : List.of("db2", "db3")) {
             must(
                     node,
@@ -125,8 +133,6 @@ final class PatroniWithKmsTest {
                             .formatted(etc("db1"), etc(node), node, nodes.port("db1"), nodes.port(node)));
             start(node);
         }
-        awaitHealth("db1");
-        follow("4. Add");
     }
 
     private void startService(String node) {
@@ -249,26 +255,57 @@ final class PatroniWithKmsTest {
         kms.kill();
         NODES.forEach(node -> ScratchDirectory.delete(nodes.data(node).getParent()));
         nodes.control("prod\\nYes I am aware\\n" + client.leader() + "\\n", "remove", "prod");
-        String provider = PatroniNodes.block("tidemark.yaml")
-                .replaceFirst("(?s).*?provider:\n", "")
-                .replace("kms2.example.com:5696", second.host() + ":" + second.port())
-                .replace("/etc/pg_tde", names.get("/etc/pg_tde"));
-        Path file = etc("db1").resolve("tidemark.yaml");
-        Files.writeString(file, Files.readString(file).replace("\n  provider:\n", "\n  provider:\n" + provider));
+        writeConfigurationOfTheRecovery(second);
 
-        startService("db1");
         nodes.start("db1", TRUST, PatroniNodes.block("patroni-new-key.yml") + "    pg-bin: " + nodes.programs());
         nodes.awaitRole("db1", "primary");
         assertThat(nodes.log("db1").replaceAll("\\s+", " "))
                 .contains("before you start Patroni on the other nodes, take a backup");
-        follow("After the loss");
-        start("db2");
-        start("db3");
+        adoptAfterAHastyBackup();
+        startService("db1");
+        addOtherNodes();
         awaitHealth("db1");
         try (Connection session = nodes.connect("db3")) {
             client.requireAllIn(session);
         }
         assertThat(must("db1", "patronictl show-config")).contains("slots:");
+    }
+
+    /** Of Tidemark's files, only the bucket's credentials come back, as from a safe. */
+    private void writeConfigurationOfTheRecovery(PyKmip second) throws IOException {
+        Path file = etc("db1").resolve("tidemark.yaml");
+        String root = Files.readString(file).replaceFirst("(?s).*root: \"?([0-9a-f]{32}).*", "$1");
+        NODES.forEach(node -> must(node, "cd " + etc(node) + "; rm -r box.key recovery.key.* state"));
+        String yaml = PatroniNodes.block("tidemark.yaml")
+                .replaceFirst("[0-9a-f]{32}", root)
+                .replace("kms2.example.com:5696", second.host() + ":" + second.port())
+                .replace("/etc/tidemark", etc("db1").toString());
+        for (Map.Entry<String, String> name : names.entrySet()) {
+            yaml = yaml.replace(name.getKey(), name.getValue());
+        }
+        Files.writeString(file, yaml + "daemon: { start: never }\n");
+    }
+
+    /** That backup saves the settings of the recovery, which have no schedule and no receiver. */
+    private void adoptAfterAHastyBackup() throws IOException {
+        must(
+                "db1",
+                "tidemark backup --checkpoint fast --set \"cluster.main.connection=host=$PGHOST port=$PGPORT user=postgres\"");
+        names.put("--data-directory /var/lib/postgresql/17/main ", "");
+        String said = follow("After the loss");
+        Matcher edit = Pattern.compile("patronictl edit-config .*").matcher(said.replaceAll("\\\\\n", ""));
+        if (edit.find()) {
+            must("db1", edit.group() + " --force");
+            nodes.await(
+                    "db1",
+                    "Patroni has set archive_command",
+                    () -> must("db1", "psql -Atc 'SHOW archive_command'").contains("--cluster main"));
+            said += follow("After the loss");
+        }
+        assertThat(said).containsPattern("(?m)^backup 20");
+        assertThat(Files.readString(etc("db1").resolve("tidemark.yaml")))
+                .contains("schedule:", "window:", "in-daemon:", "format:")
+                .doesNotContain("recovery-key");
     }
 
     private String follow(String heading) {

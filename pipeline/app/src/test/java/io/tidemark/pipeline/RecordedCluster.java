@@ -106,6 +106,10 @@ final class RecordedCluster {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
+    void unset(String key) {
+        settings.removeIf(setting -> setting.startsWith(key + "="));
+    }
+
     void set(String setting) {
         settings.add(setting);
     }

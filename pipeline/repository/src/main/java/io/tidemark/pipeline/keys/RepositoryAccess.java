@@ -101,7 +101,8 @@ public final class RepositoryAccess {
                         ObjectMissing.class,
                         missing -> new StoreFailed(
                                 "no repository in " + store.location() + ": it has no tidemark.json",
-                                "`tidemark init` makes it; is this the right directory, and is it mounted?",
+                                "check that the place is right and mounted. The last part of its path is the cluster's name, as the recovery"
+                                        + " sheet has it. Only if the repository is new, `tidemark init` makes it",
                                 missing))
                 .onErrorMap(
                         IllegalArgumentException.class,

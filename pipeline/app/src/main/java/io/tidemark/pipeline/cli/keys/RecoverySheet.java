@@ -15,6 +15,7 @@ import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.init.InitReport;
+import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +121,11 @@ public final class RecoverySheet {
                 "--to " + (data == null ? "/PATH/DATA" : Printable.of(ShellWord.of(data.toString()))) + " --take-over",
                 settings));
         lines.add("  tidemark setup --adopt --cluster " + report.cluster());
+        if (data != null && Files.exists(data.resolve(PatroniSigns.FILE))) {
+            lines.add("This cluster runs under Patroni, which these two commands do not start. Keep patroni.yml with");
+            lines.add(
+                    "this sheet, and follow \"After the loss of all nodes\" in docs/platforms/patroni-with-a-kms.md.");
+        }
         lines.add("");
         lines.add("This sheet may be old. To ask the repository for today's version and data directory,");
         lines.add("replace the first line of a restore by: tidemark info --config /dev/null --settings \\");

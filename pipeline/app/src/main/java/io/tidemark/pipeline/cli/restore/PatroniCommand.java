@@ -76,6 +76,7 @@ public final class PatroniCommand {
                         e);
             }
             RestoreCommand restore = new RestoreCommand();
+            restore.isForPatroni = true;
             restore.asked.to = directory;
             restore.asked.tablespaces = tablespaces;
             restore.asked.keys = keys;

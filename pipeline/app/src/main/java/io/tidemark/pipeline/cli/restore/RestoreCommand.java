@@ -73,6 +73,9 @@ public final class RestoreCommand implements Verb {
     /** The server that a standby will follow, if another program sets its {@code primary_conninfo}. */
     String leader = "";
 
+    /** Whether Patroni runs this command, and starts the server afterwards. */
+    boolean isForPatroni;
+
     @Option(
             names = "--repository",
             paramLabel = "R",
@@ -315,6 +318,8 @@ public final class RestoreCommand implements Verb {
             if (takeOver) {
                 context.console().report(Weight.NEEDS_A_PERSON).println(new OldHost(context, done.plan()).next());
             }
+        } else if (isForPatroni) {
+            report.println("next        Patroni starts the server");
         } else {
             report.println(Printable.of("next        start PostgreSQL, which "
                     + (plan.request().destination().standby() == null

@@ -37,7 +37,11 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
         }
         report.attempt(() -> {
             int count = keys.recipients().size();
-            if (count == 0) {
+            if (count == 0 && settings.recoveryKey() != null) {
+                report.warn(
+                        "this is the configuration of a recovery: it has the private recovery key, and no keys.recipients",
+                        "`tidemark setup --adopt` gives this host a repository key, and brings back the schedule and the retention rules");
+            } else if (count == 0) {
                 report.warn(
                         "keys.recipients is empty: `tidemark keys rotate` does not know which keys may open the"
                                 + " keyset",

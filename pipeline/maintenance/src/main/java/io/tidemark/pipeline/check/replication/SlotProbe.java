@@ -82,7 +82,9 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
                 NAME,
                 "no receiver streams WAL through slot \"" + receive.slot()
                         + "\", so a lost server would cost the commits of its last segment",
-                "start `tidemark receive` or the service, and read its log"
+                (receive.runner() == ReceiveRules.Runner.SERVICE
+                                ? "start the service, and read its log"
+                                : "start `tidemark receive`, and read its log; the service streams only with cluster.<name>.receive.in-daemon")
                         + (slot != null && slot.isLost()
                                 ? ". The server has invalidated the slot, and the receiver creates it anew"
                                 : "")

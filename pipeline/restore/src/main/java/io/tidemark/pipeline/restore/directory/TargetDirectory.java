@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.postgres.ServerUnit;
@@ -190,7 +191,8 @@ public final class TargetDirectory {
                     "stop it first ("
                             + ServerUnit.onThisHost()
                                     .command("stop", directory)
-                                    .orElse("as root: systemctl stop postgresql")
+                                    .orElse("pg_ctl stop -D " + ShellWord.of(directory.toString())
+                                            + ", unless a service manager runs it")
                             + "), or restore into another directory");
         }
         if (signs.verdict() == ServerSigns.Verdict.MAY_RUN && !old.allows(OldCluster.Consent.ASSUME_STOPPED)) {

@@ -188,9 +188,19 @@ final class KeyPlanning {
         KeyPreparation preparation = new KeyPreparation(
                 survey.encrypted(), choice, sources, draft.backup().cluster(), replayed, rings, clock);
         KeyPlan keys = preparation.plan(
-                new CaptureReader(draft.source().objects(), draft.system().system()), advice::about);
+                new CaptureReader(draft.source().objects(), draft.system().system()), this::adviceAbout);
         keys.unwantedRings().forEach(ring -> awaitOptional(storedFile(ring)).ifPresent(survey::leaveOut));
         return planned(preparation, keys, later.replay(), await(files.configuration()));
+    }
+
+    /** Patroni runs the restore itself, so its user cannot just type another command. */
+    private String adviceAbout(LackingKeys lacking) {
+        boolean isBootstrap = destination.standby() == null && PatroniSigns.isNode(destination, survey);
+        return (isBootstrap && !lacking.atStandIns()
+                        ? "If the key is lost and Patroni runs this, add principal-key and create-principal-key to bootstrap.tidemark"
+                                + " in patroni.yml (docs/platforms/patroni-with-a-kms.md). Otherwise: "
+                        : "")
+                + advice.about(lacking);
     }
 
     /** Reads the manifest once more. Few restores need that, such as those with a key ring in the data directory. */
@@ -244,14 +254,14 @@ final class KeyPlanning {
                     + (destination.onto() == Destination.Onto.NOTHING && !destination.isScratch()
                             ? "For another restore, remove the directory first. "
                             : "")
-                    + advice.about(lacking));
+                    + adviceAbout(lacking));
         }
         if (choice.principalKey() != null
                 && destination.standby() == null
                 && PatroniSigns.isNode(destination, survey)) {
             notes.add(
                     "before you start Patroni on the other nodes, take a backup of this one, and give them the files of the new key provider:"
-                            + " older backups ask for the old principal key");
+                            + " older backups ask for the old principal key. `tidemark setup --adopt` takes that backup, and brings back lost settings");
         }
         if (choice.principalKey() != null) {
             notes.add("the restored server still lists the origin's key providers, and uses none of them:"

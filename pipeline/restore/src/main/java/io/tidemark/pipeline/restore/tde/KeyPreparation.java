@@ -287,7 +287,7 @@ public final class KeyPreparation {
         return new KeysFailed(
                 why.reason(),
                 what + why.getMessage(),
-                "say where it is: cluster.<name>.tde.providers; --principal-key PROVIDER:NAME re-encrypts all keys with one"
+                "bring back what is missing, or say where it is: cluster.<name>.tde.providers; --principal-key PROVIDER:NAME re-encrypts all keys with one"
                         + " that is available; --plain-wal needs no key, but replayed WAL is then unencrypted on the disk",
                 why);
     }

@@ -22,10 +22,10 @@ import java.util.Optional;
 /**
  * What the backups in a repository tell about the host that took them.
  *
- * @param backup the newest backup that has saved settings; if none has, the newest one
+ * @param backup the newest backup whose settings name recipients; otherwise the newest one with settings, or else the newest one
  * @param settings {@link SavedSettings#NONE} if no backup has any
  * @param format of that backup
- * @param passedOver a sentence for each newer backup that cannot be read
+ * @param passedOver a sentence for each newer backup that cannot be read, and for newer settings that are not used
  */
 public record NewestSettings(Header backup, SavedSettings settings, int format, List<String> passedOver) {
     public NewestSettings {
@@ -40,20 +40,39 @@ public record NewestSettings(Header backup, SavedSettings settings, int format, 
                 .sorted(Comparator.comparing(RootInfo.Backup::label).reversed())
                 .toList();
         List<String> passedOver = new ArrayList<>();
-        Optional<NewestSettings> withoutSettings = Optional.empty();
+        List<NewestSettings> fallbacks = new ArrayList<>();
         for (RootInfo.Backup backup : backups) {
             Optional<NewestSettings> read =
                     Optional.ofNullable(backup.header()).flatMap(header -> read(repository, header, passedOver));
             if (read.isEmpty()) {
                 passedOver.add("backup " + backup.label() + " cannot be read, and may have newer settings");
-            } else if (read.get().hasSettings()) {
-                return read.get();
-            } else if (withoutSettings.isEmpty()) {
-                withoutSettings = read;
+            } else if (read.get().namesRecipients()) {
+                return read.get().insteadOf(fallbacks);
+            } else if (fallbacks.stream().noneMatch(NewestSettings::hasSettings)
+                    && (fallbacks.isEmpty() || read.get().hasSettings())) {
+                fallbacks.add(0, read.get());
             }
         }
-        return withoutSettings.orElseThrow(() -> new RefusedForSafety(
-                repository + " has no backup that can be read", "`tidemark info` shows what it has"));
+        return fallbacks.stream()
+                .findFirst()
+                .orElseThrow(() -> new RefusedForSafety(
+                        repository + " has no backup that can be read", "`tidemark info` shows what it has"));
+    }
+
+    /** A configuration that is written for a recovery has no recipients. It has no schedule and no retention rules either. */
+    private boolean namesRecipients() {
+        return settings.values().keySet().stream().anyMatch(key -> key.startsWith("keys.recipients."));
+    }
+
+    private NewestSettings insteadOf(List<NewestSettings> newer) {
+        List<String> all = new ArrayList<>(passedOver);
+        newer.stream()
+                .filter(NewestSettings::hasSettings)
+                .forEach(
+                        one -> all.add(
+                                "backup " + one.backup.label()
+                                        + " is newer, but its settings are not used: they have no keys.recipients, as during a recovery"));
+        return new NewestSettings(backup, settings, format, all);
     }
 
     private static Optional<NewestSettings> read(Repository repository, Header header, List<String> passedOver) {
