@@ -1,5 +1,7 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.pipeline.ProgramUnderTest.Ended;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.SecretBytes;
@@ -21,13 +23,11 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -182,7 +182,10 @@ final class EncryptedClusterTest {
             byte[] inBackup = opened(cipher, FIRST, restored.resolve("pg_wal/" + FIRST));
             int same = Arrays.mismatch(inBackup, TdeSet.unpacked(fixture("wal-plain/" + FIRST + ".zst")));
             assertThat(same == -1 || same > 0x80 + 114).isTrue();
-            run(restored, "archive-get", SECOND, "pg_wal/RECOVERYXLOG");
+            // The command finds the server by the working directory of its process.
+            Ended got = new ProgramUnderTest(directory, Map.of())
+                    .runInOwnProcess(restored, settings(), "archive-get", SECOND, "pg_wal/RECOVERYXLOG");
+            assertThat(got.code()).as(got.said()).isZero();
             Path fetched = restored.resolve("pg_wal/RECOVERYXLOG");
             assertThat(Files.readAllBytes(fetched))
                     .isNotEqualTo(TdeSet.unpacked(fixture("wal-raw/" + SECOND + ".zst")));
@@ -239,37 +242,20 @@ final class EncryptedClusterTest {
         write("global/pg_control", control.array());
     }
 
-    private String run(Path where, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dtidemark.launcher=" + directory.resolve("bin").resolve("tidemark"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.tidemark.pipeline.Main"));
-        command.addAll(List.of(words));
-        List<String> settings = new ArrayList<>(List.of(
+    private List<String> settings() {
+        return List.of(
                 "cluster.prod.data-directory=" + data,
                 "repository.local.directory=" + directory.resolve("repository"),
+                "daemon.start=never",
                 "keys.memory=" + directory.resolve("memory"),
                 "keys.provider.box.file=" + directory.resolve("box.key"),
                 "keys.provider.ring.file=" + directory.resolve("other.per"),
-                "keys.recipients.0.provider=box"));
-        for (String setting : settings) {
-            command.addAll(List.of("--set", setting));
-        }
-        Path output = Files.createTempFile(directory, "said", "");
-        Process process = new ProcessBuilder(command)
-                .directory(where.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
-        String said = Files.readString(output);
-        assertThat(process.exitValue())
-                .as(String.join(" ", words) + "\n" + said)
-                .isZero();
-        return said;
+                "keys.recipients.0.provider=box");
+    }
+
+    private String run(Path where, String... words) {
+        Ended ended = new ProgramUnderTest(directory, Map.of()).runIn(where, settings(), words);
+        assertThat(ended.code()).as("%s%n%s", String.join(" ", words), ended.said()).isZero();
+        return ended.said();
     }
 }

@@ -59,7 +59,7 @@ final class EveryNightTest {
             "copy --to second",
             "restore --immediate --to " + directory.resolve("copy")
         }) {
-            assertThat(tidemark.run((command + " --quiet").split(" ")))
+            assertThat(tidemark.runInOwnProcess((command + " --quiet").split(" ")))
                     .as(command)
                     .isEqualTo(new Ended(0, "", ""));
         }
@@ -124,7 +124,7 @@ final class EveryNightTest {
         try (FileChannel running = FileChannel.open(lock, StandardOpenOption.WRITE)) {
             assertThat(running.lock().isValid()).isTrue();
 
-            Ended refused = tidemark.run(backup);
+            Ended refused = tidemark.runInOwnProcess(backup);
 
             assertThat(refused.code()).as(refused.err()).isEqualTo(9);
             assertThat(refused.err())

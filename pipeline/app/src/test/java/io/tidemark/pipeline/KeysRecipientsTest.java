@@ -1,14 +1,14 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.pipeline.ProgramUnderTest.Ended;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.keys.provider.KeyFiles;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,33 +80,15 @@ final class KeysRecipientsTest {
         return all.toArray(String[]::new);
     }
 
-    private String run(int code, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.tidemark.pipeline.Main"));
-        command.addAll(List.of(words));
-        for (String setting : List.of(
+    private String run(int code, String... words) {
+        List<String> settings = List.of(
                 "cluster.prod.data-directory=" + directory.resolve("data"),
                 "repository.local.directory=" + directory.resolve("repository"),
                 "keys.provider.box.file=" + directory.resolve("box.key"),
                 "keys.recipients.0.provider=box",
-                "keys.memory=" + directory.resolve("memory"))) {
-            command.addAll(List.of("--set", setting));
-        }
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
-        Path out = directory.resolve("out");
-        Process process = builder.directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
-        assertThat(process.waitFor(120, TimeUnit.SECONDS)).as("has ended").isTrue();
-        String said = Files.readString(out);
-        assertThat(process.exitValue()).as(said).isEqualTo(code);
-        return said;
+                "keys.memory=" + directory.resolve("memory"));
+        Ended ended = new ProgramUnderTest(directory, Map.of()).runIn(directory, settings, words);
+        assertThat(ended.code()).as(ended.said()).isEqualTo(code);
+        return ended.said();
     }
 }

@@ -1,15 +1,15 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.pipeline.ProgramUnderTest.Ended;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import io.tidemark.pipeline.keys.vault.ScriptedVault;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -85,33 +85,14 @@ final class OneKeyIsEnoughTest {
                 new String[] {"info"}, new String[] {"keys", "status"}, new String[] {"keys", "prune", "--dry-run"});
     }
 
-    private String run(List<String> settings, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.tidemark.pipeline.Main"));
-        command.addAll(List.of(words));
+    private String run(List<String> settings, String... words) {
         List<String> all = new ArrayList<>(settings);
         all.add("cluster.prod.data-directory=" + directory.resolve("data"));
         all.add("repository.first.directory=" + directory.resolve("first"));
         all.add("repository.second.directory=" + directory.resolve("second"));
         all.add("keys.memory=" + directory.resolve("memory"));
-        for (String setting : all) {
-            command.addAll(List.of("--set", setting));
-        }
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
-        Path out = directory.resolve("out");
-        Process process = builder.directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile())
-                .start();
-        assertThat(process.waitFor(120, TimeUnit.SECONDS)).as("has ended").isTrue();
-        String said = Files.readString(out);
-        assertThat(process.exitValue()).as(said).isZero();
-        return said;
+        Ended ended = new ProgramUnderTest(directory, Map.of()).runIn(directory, all, words);
+        assertThat(ended.code()).as(ended.said()).isZero();
+        return ended.said();
     }
 }

@@ -16,8 +16,6 @@ import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
-import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.console.Console;
@@ -42,7 +40,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import reactor.core.publisher.Mono;
 
 /** A cluster that was recorded from a server with pg_tde, with a repository. See {@code recorded/README.md} in the resources. */
 final class RecordedCluster {
@@ -233,17 +230,7 @@ final class RecordedCluster {
                 new CommandContext.Caller(
                         invocation.options(), console, Path.of("").toAbsolutePath(), InstalledPlace::ofThisProcess),
                 Contract.of(all));
-        // A restore writes the path of the launcher into restore_command.
-        System.setProperty(
-                "tidemark.launcher", directory.resolve("bin/tidemark").toString());
-        ExitCode code = Await.sequential(() -> invocation.verb().run(context))
-                .doOnError(failure -> console.err().println(ErrorText.of(failure)))
-                .doOnError(failure -> ExitCode.of(failure) == ExitCode.BUG, failure -> failure.printStackTrace(out))
-                .onErrorResume(failure -> Mono.just(ExitCode.of(failure)))
-                .defaultIfEmpty(ExitCode.DONE)
-                .block();
-        System.clearProperty("tidemark.launcher");
-        context.settle();
+        ExitCode code = ProgramUnderTest.carryOut(invocation, context, directory);
         return new Ended(code.number(), said.toString(StandardCharsets.UTF_8));
     }
 }

@@ -181,7 +181,7 @@ final class EncryptedWalTest {
         bench.restored(sources, KeyChoice.ORIGINS);
 
         byte[] first = segment();
-        assertThat(Arrays.copyOfRange(first, PLAIN.length, first.length)).containsOnly(0);
+        assertZerosFrom(first, PLAIN.length);
         assertThat(magic(first)).isNotEqualTo(MAGIC);
         assertThat(opened(origin, bench.keyFiles(), first)).isEqualTo(PLAIN);
         TdeFiles firstKeys = bench.keyFiles();
@@ -272,7 +272,7 @@ final class EncryptedWalTest {
         bench.restored(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS);
 
         byte[] there = Files.readAllBytes(bench.target().resolve("pg_wal/" + name));
-        assertThat(Arrays.copyOfRange(there, end, there.length)).containsOnly(0);
+        assertZerosFrom(there, end);
         byte[] opened = ciphered(origin, bench.keyFiles(), start, there);
         assertThat(Arrays.copyOf(opened, end)).isEqualTo(Arrays.copyOf(segment, end));
     }
@@ -371,5 +371,12 @@ final class EncryptedWalTest {
     private static int magic(byte[] wal) {
         return Short.toUnsignedInt(
                 ByteBuffer.wrap(wal).order(ByteOrder.LITTLE_ENDIAN).getShort());
+    }
+
+    /** AssertJ's containsOnly takes ten seconds for a segment. */
+    private static void assertZerosFrom(byte[] segment, int from) {
+        assertThat(from).isLessThan(segment.length);
+        assertThat(Arrays.mismatch(Arrays.copyOfRange(segment, from, segment.length), new byte[segment.length - from]))
+                .isEqualTo(-1);
     }
 }
