@@ -1,7 +1,5 @@
 package io.tidemark.pipeline;
 
-import io.tidemark.pipeline.ProgramUnderTest.Ended;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.SecretBytes;
@@ -15,6 +13,7 @@ import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
+import io.tidemark.pipeline.ProgramUnderTest.Ended;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -255,7 +255,9 @@ final class EncryptedClusterTest {
 
     private String run(Path where, String... words) {
         Ended ended = new ProgramUnderTest(directory, Map.of()).runIn(where, settings(), words);
-        assertThat(ended.code()).as("%s%n%s", String.join(" ", words), ended.said()).isZero();
+        assertThat(ended.code())
+                .as("%s%n%s", String.join(" ", words), ended.said())
+                .isZero();
         return ended.said();
     }
 }

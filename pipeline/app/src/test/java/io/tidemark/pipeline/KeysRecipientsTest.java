@@ -1,14 +1,14 @@
 package io.tidemark.pipeline;
 
-import io.tidemark.pipeline.ProgramUnderTest.Ended;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.ProgramUnderTest.Ended;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,15 +1,15 @@
 package io.tidemark.pipeline;
 
-import io.tidemark.pipeline.ProgramUnderTest.Ended;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.ProgramUnderTest.Ended;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import io.tidemark.pipeline.keys.vault.ScriptedVault;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;

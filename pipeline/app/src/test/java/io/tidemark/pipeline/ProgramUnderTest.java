@@ -59,7 +59,8 @@ record ProgramUnderTest(Path directory, Map<String, String> environment) {
                 invocation.options().verbosity());
         CommandContext context = Wiring.context(
                 new Engine(Clock.systemUTC(), environment),
-                new CommandContext.Caller(invocation.options(), console, workingDirectory, InstalledPlace::ofThisProcess),
+                new CommandContext.Caller(
+                        invocation.options(), console, workingDirectory, InstalledPlace::ofThisProcess),
                 Contract.of(args));
         PrintStream ofTests = System.err;
         // Events are logged there.
