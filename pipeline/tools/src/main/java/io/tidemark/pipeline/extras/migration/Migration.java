@@ -3,6 +3,7 @@ package io.tidemark.pipeline.extras.migration;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,14 +127,24 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
 
     private List<String> commands(TranslationTarget target) {
         List<String> all = new ArrayList<>();
-        StringBuilder directories = new StringBuilder("install -d -m 0700 -o postgres");
-        target.directories().forEach(path -> directories.append(' ').append(ShellWord.of(path)));
-        all.add(directories.append("    # as root; all else as postgres").toString());
+        List<String> directories = target.directories().stream()
+                .filter(path -> !path.equals(String.valueOf(ownFile.getParent())) || !mayServeOthers(Path.of(path)))
+                .map(ShellWord::of)
+                .toList();
+        if (!directories.isEmpty()) {
+            all.add("install -d -m 0700 -o postgres " + String.join(" ", directories)
+                    + "    # as root; all else as postgres");
+        }
         all.addAll(target.commands());
         List<String> clusters = target.draft().names("cluster");
         for (String name : clusters) {
             all.add("tidemark init" + configuration() + (clusters.size() == 1 ? "" : " --cluster " + name));
         }
         return all;
+    }
+
+    /** {@code install -d} also changes the owner and the mode of a directory that exists, such as that of {@code --out /tmp/FILE}. */
+    private static boolean mayServeOthers(Path directory) {
+        return Files.exists(directory) && !directory.endsWith("tidemark");
     }
 }

@@ -116,6 +116,17 @@ final class MigrationTest {
                 .contains("(umask 077 && printenv PGBACKREST_REPO2_S3_KEY > " + directory.resolve("repo2.id") + ")");
     }
 
+    /** {@code install -d} would give a directory such as /tmp to postgres alone. */
+    @Test
+    void directoryOfTheNewFile_thatOthersMayUse_keepsItsOwnerAndMode() throws IOException {
+        assertThat(migrated(Map.of(), "pgbackrest.conf").commands())
+                .filteredOn(command -> command.startsWith("install -d"))
+                .singleElement()
+                .asString()
+                .contains("tidemark")
+                .doesNotContain(directory + " ");
+    }
+
     @Test
     void walG_isReadFromAScriptAndFromJson() throws IOException {
         MigrationResult script = migrated(Map.of(), "wal-g.env");
