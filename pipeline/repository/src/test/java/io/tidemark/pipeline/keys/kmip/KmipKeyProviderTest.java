@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
 /** Fetches keys from a server that behaves like Cosmian KMS, and from one like PyKMIP where that differs. */
+@Tag("slow")
 class KmipKeyProviderTest extends KeyProviderContract {
     private static final EventLoops LOOPS = EventLoops.open(1);
     private static final String NAME = "tidemark-prod";
