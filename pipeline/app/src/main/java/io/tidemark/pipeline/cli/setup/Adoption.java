@@ -16,7 +16,7 @@ import io.tidemark.pipeline.extras.adoption.AdoptedInstallation;
 import io.tidemark.pipeline.extras.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.extras.adoption.AdoptionSources;
 import io.tidemark.pipeline.extras.adoption.OfferedSettings;
-import io.tidemark.pipeline.extras.setup.NewInstallation;
+import io.tidemark.pipeline.extras.setup.WritablePlace;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
@@ -65,7 +65,7 @@ final class Adoption {
     }
 
     ExitCode run() {
-        NewInstallation.requireWritable(requireNonNull(from.file().getParent()));
+        WritablePlace.require(requireNonNull(from.file().getParent()));
         AdoptedInstallation offered = installation(Trust.YES);
         SetupSteps planned = steps(installation(Trust.NO));
         planned.printPlaces();

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
 import io.tidemark.pipeline.extras.setup.RepositoryAddress;
+import io.tidemark.pipeline.extras.setup.WritablePlace;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
@@ -152,7 +153,7 @@ public final class SetupCommand implements Verb {
         CommandContext drafted = SetupSteps.with(context, installation.text(), List.of());
         SetupSteps steps = new SetupSteps(drafted, server);
         List<Path> directories = steps.directories();
-        directories.forEach(NewInstallation::requireWritable);
+        directories.forEach(WritablePlace::require);
         Path privateKey = Files.exists(installation.publicRecoveryKey()) ? null : privateKey(context, file);
         steps.printPlan(installation, privateKey);
         if (!mayGoOn(context)) {
@@ -285,7 +286,7 @@ public final class SetupCommand implements Verb {
                 ? beside
                 : context.workingDirectory().resolve(named).normalize();
         key = Files.isDirectory(key) ? key.resolve("recovery.key") : key;
-        NewInstallation.requireWritable(requireNonNull(key.getParent()));
+        WritablePlace.require(requireNonNull(key.getParent()));
         if (Files.exists(key)) {
             throw new RefusedForSafety(
                     key + " exists, and a recovery key is never overwritten",

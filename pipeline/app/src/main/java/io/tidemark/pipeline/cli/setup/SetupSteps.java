@@ -31,6 +31,7 @@ import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
 import io.tidemark.pipeline.extras.setup.PatroniSettings;
+import io.tidemark.pipeline.extras.setup.WritablePlace;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ShownCommand;
@@ -149,7 +150,7 @@ final class SetupSteps {
     void requireFreeToAdd() {
         settings.requireNoOtherThan(
                 CheckCommand.archiveCommand(context, cluster).text());
-        directories().forEach(NewInstallation::requireWritable);
+        directories().forEach(WritablePlace::require);
     }
 
     /** Fails if another system has taken the place of the one that the repositories know. */

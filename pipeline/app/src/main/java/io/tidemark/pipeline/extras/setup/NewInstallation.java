@@ -175,11 +175,6 @@ public final class NewInstallation {
         return new EffectiveConfiguration.Text(file.toString(), HEADING + draft.yaml());
     }
 
-    /** Fails unless this user may make files in a directory, or may make the directory. */
-    public static void requireWritable(Path directory) {
-        WritablePlace.require(directory);
-    }
-
     /** Makes a directory that only this user can read, unless it exists. */
     public static void makeDirectory(Path directory) {
         try {

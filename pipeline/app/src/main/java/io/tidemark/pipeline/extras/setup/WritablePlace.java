@@ -1,18 +1,17 @@
 package io.tidemark.pipeline.extras.setup;
 
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.Installation;
 import io.tidemark.pipeline.host.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Checks that {@code setup} may write into a directory, and says how to get one. Blocks. */
-final class WritablePlace {
-    private static final String OWN = "tidemark";
-
+public final class WritablePlace {
     private WritablePlace() {}
 
     /** Fails unless this user may make files in a directory, or may make the directory. */
-    static void require(Path directory) {
+    public static void require(Path directory) {
         Path existing = existing(directory);
         if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
             String user = System.getProperty("user.name");
@@ -20,7 +19,6 @@ final class WritablePlace {
         }
     }
 
-    /** {@code install -d} also changes the owner and the mode of a directory that exists. That must not happen to one like {@code /run}. */
     static String hint(Path directory, String user) {
         Path existing = existing(directory);
         if (!Files.isDirectory(existing)) {
@@ -30,10 +28,10 @@ final class WritablePlace {
         if (!existing.equals(directory)) {
             return install + ShellWord.of(directory.toString());
         }
-        return directory.endsWith(OWN)
-                ? "sudo chown " + ShellWord.of(user) + " " + ShellWord.of(directory.toString())
-                : "name a directory that only Tidemark uses. For example, make this one: " + install
-                        + ShellWord.of(directory.resolve(OWN).toString());
+        return Installation.mayServeOthers(directory)
+                ? "name a directory that only Tidemark uses. For example, make this one: " + install
+                        + ShellWord.of(directory.resolve(Installation.OWN_DIRECTORY))
+                : "sudo chown " + ShellWord.of(user) + " " + ShellWord.of(directory);
     }
 
     private static Path existing(Path path) {

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.extras.migration;
 
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.Installation;
 import io.tidemark.pipeline.host.ShellWord;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +128,8 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
     private List<String> commands(TranslationTarget target) {
         List<String> all = new ArrayList<>();
         List<String> directories = target.directories().stream()
-                .filter(path -> !path.equals(String.valueOf(ownFile.getParent())) || !mayServeOthers(Path.of(path)))
+                .filter(path -> !path.equals(String.valueOf(ownFile.getParent()))
+                        || !Installation.mayServeOthers(Path.of(path)))
                 .map(ShellWord::of)
                 .toList();
         if (!directories.isEmpty()) {
@@ -141,10 +142,5 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
             all.add("tidemark init" + configuration() + (clusters.size() == 1 ? "" : " --cluster " + name));
         }
         return all;
-    }
-
-    /** {@code install -d} also changes the owner and the mode of a directory that exists, such as that of {@code --out /tmp/FILE}. */
-    private static boolean mayServeOthers(Path directory) {
-        return Files.exists(directory) && !directory.endsWith("tidemark");
     }
 }
