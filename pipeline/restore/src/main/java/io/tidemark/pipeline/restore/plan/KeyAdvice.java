@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.tde.LackingKeys;
@@ -19,7 +21,18 @@ import java.util.function.Supplier;
  * @param providers the names in {@code keys.provider}
  */
 record KeyAdvice(RestoreRequest request, Supplier<List<String>> configuration, Set<String> providers, Clock clock) {
-    String about(LackingKeys lacking) {
+    /** Patroni runs a restore itself, so its user cannot just type another command. */
+    String about(LackingKeys lacking, ManifestSurvey survey) {
+        Destination destination = request.destination();
+        boolean isBootstrap = destination.standby() == null && PatroniSigns.isNode(destination, survey);
+        return (isBootstrap && !lacking.atStandIns()
+                        ? "If the key is lost and Patroni runs this, add principal-key and create-principal-key to bootstrap.tidemark"
+                                + " in patroni.yml (docs/platforms/patroni-with-a-kms.md). Otherwise: "
+                        : "")
+                + about(lacking);
+    }
+
+    private String about(LackingKeys lacking) {
         KeyChoice asked = request.destination().keys();
         if (request.destination().isScratch()) {
             return lacking.atStandIns()

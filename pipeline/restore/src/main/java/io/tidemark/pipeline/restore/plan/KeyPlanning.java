@@ -188,19 +188,10 @@ final class KeyPlanning {
         KeyPreparation preparation = new KeyPreparation(
                 survey.encrypted(), choice, sources, draft.backup().cluster(), replayed, rings, clock);
         KeyPlan keys = preparation.plan(
-                new CaptureReader(draft.source().objects(), draft.system().system()), this::adviceAbout);
+                new CaptureReader(draft.source().objects(), draft.system().system()),
+                lacking -> advice.about(lacking, survey));
         keys.unwantedRings().forEach(ring -> awaitOptional(storedFile(ring)).ifPresent(survey::leaveOut));
         return planned(preparation, keys, later.replay(), await(files.configuration()));
-    }
-
-    /** Patroni runs the restore itself, so its user cannot just type another command. */
-    private String adviceAbout(LackingKeys lacking) {
-        boolean isBootstrap = destination.standby() == null && PatroniSigns.isNode(destination, survey);
-        return (isBootstrap && !lacking.atStandIns()
-                        ? "If the key is lost and Patroni runs this, add principal-key and create-principal-key to bootstrap.tidemark"
-                                + " in patroni.yml (docs/platforms/patroni-with-a-kms.md). Otherwise: "
-                        : "")
-                + advice.about(lacking);
     }
 
     /** Reads the manifest once more. Few restores need that, such as those with a key ring in the data directory. */
@@ -254,7 +245,7 @@ final class KeyPlanning {
                     + (destination.onto() == Destination.Onto.NOTHING && !destination.isScratch()
                             ? "For another restore, remove the directory first. "
                             : "")
-                    + adviceAbout(lacking));
+                    + advice.about(lacking, survey));
         }
         if (choice.principalKey() != null
                 && destination.standby() == null
