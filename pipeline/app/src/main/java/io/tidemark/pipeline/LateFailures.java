@@ -18,7 +18,7 @@ final class LateFailures implements Consumer<Throwable> {
         this.bugs = bugs;
     }
 
-    /** Applies to all flows of this process, in place of what was installed before. */
+    /** Makes this the only handler of such failures in this process. Without the reset, Reactor would also call an earlier one. */
     void install() {
         Hooks.resetOnErrorDropped();
         Hooks.onErrorDropped(this);

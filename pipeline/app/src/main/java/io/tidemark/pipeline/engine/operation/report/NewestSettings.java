@@ -40,21 +40,20 @@ public record NewestSettings(Header backup, SavedSettings settings, int format, 
                 .sorted(Comparator.comparing(RootInfo.Backup::label).reversed())
                 .toList();
         List<String> passedOver = new ArrayList<>();
-        List<NewestSettings> fallbacks = new ArrayList<>();
+        List<NewestSettings> withoutRecipients = new ArrayList<>();
         for (RootInfo.Backup backup : backups) {
             Optional<NewestSettings> read =
                     Optional.ofNullable(backup.header()).flatMap(header -> read(repository, header, passedOver));
             if (read.isEmpty()) {
                 passedOver.add("backup " + backup.label() + " cannot be read, and may have newer settings");
             } else if (read.get().namesRecipients()) {
-                return read.get().insteadOf(fallbacks);
-            } else if (fallbacks.stream().noneMatch(NewestSettings::hasSettings)
-                    && (fallbacks.isEmpty() || read.get().hasSettings())) {
-                fallbacks.add(0, read.get());
+                return read.get().insteadOf(firstWithSettings(withoutRecipients));
+            } else {
+                withoutRecipients.add(read.get());
             }
         }
-        return fallbacks.stream()
-                .findFirst()
+        return firstWithSettings(withoutRecipients)
+                .or(() -> withoutRecipients.stream().findFirst())
                 .orElseThrow(() -> new RefusedForSafety(
                         repository + " has no backup that can be read", "`tidemark info` shows what it has"));
     }
@@ -64,14 +63,14 @@ public record NewestSettings(Header backup, SavedSettings settings, int format, 
         return settings.values().keySet().stream().anyMatch(key -> key.startsWith("keys.recipients."));
     }
 
-    private NewestSettings insteadOf(List<NewestSettings> newer) {
+    private static Optional<NewestSettings> firstWithSettings(List<NewestSettings> all) {
+        return all.stream().filter(NewestSettings::hasSettings).findFirst();
+    }
+
+    private NewestSettings insteadOf(Optional<NewestSettings> newer) {
         List<String> all = new ArrayList<>(passedOver);
-        newer.stream()
-                .filter(NewestSettings::hasSettings)
-                .forEach(
-                        one -> all.add(
-                                "backup " + one.backup.label()
-                                        + " is newer, but its settings are not used: they have no keys.recipients, as during a recovery"));
+        newer.ifPresent(one -> all.add("backup " + one.backup.label()
+                + " is newer, but its settings are not used: they have no keys.recipients, as during a recovery"));
         return new NewestSettings(backup, settings, format, all);
     }
 
