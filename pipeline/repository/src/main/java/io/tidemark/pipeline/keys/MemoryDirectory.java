@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +21,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -347,12 +346,8 @@ public final class MemoryDirectory
     }
 
     private static String key(String cluster, String location) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(location.getBytes(StandardCharsets.UTF_8));
-            return cluster + "-" + HexFormat.of().formatHex(digest, 0, 6);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        byte[] digest = DigestStage.newSha256().digest(location.getBytes(StandardCharsets.UTF_8));
+        return cluster + "-" + HexFormat.of().formatHex(digest, 0, 6);
     }
 
     private Path file(String key, int generation) {

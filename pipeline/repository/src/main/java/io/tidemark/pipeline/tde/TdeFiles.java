@@ -13,10 +13,10 @@ import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.stage.DigestStage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -306,17 +306,13 @@ public final class TdeFiles {
 
     /** Returns the SHA-256, in hex, of all names and contents, and of the dropped databases. Not secret. */
     public String fingerprint() {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            contents.forEach((name, bytes) -> {
-                digest.update((name + "\0" + bytes.length + "\0").getBytes(StandardCharsets.UTF_8));
-                digest.update(bytes);
-            });
-            digest.update(String.join("\0", leftOver()).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        MessageDigest digest = DigestStage.newSha256();
+        contents.forEach((name, bytes) -> {
+            digest.update((name + "\0" + bytes.length + "\0").getBytes(StandardCharsets.UTF_8));
+            digest.update(bytes);
+        });
+        digest.update(String.join("\0", leftOver()).getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     private <T> Optional<T> parsed(String name, Function<ByteBuffer, T> reader) {
