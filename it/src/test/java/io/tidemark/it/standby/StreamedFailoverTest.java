@@ -73,12 +73,14 @@ final class StreamedFailoverTest {
     void standbyWhoseStreamHangs_isPromotedWithAllCommits_whenTheStoreReturnsInTime() throws Exception {
         begin();
         Standby standby = Standby.of(cluster, primary, "standby", "--set archive-get.patience=2m");
-        long sender;
+        // The background writer and autovacuum hang too. WAL that they wrote during the promotion would stop it.
+        String hanging = "SELECT pid FROM pg_stat_replication WHERE application_name <> 'tidemark' UNION ALL"
+                + " SELECT pid FROM pg_stat_activity WHERE backend_type IN ('background writer', 'autovacuum launcher')";
         try (Connection session = primary.connect()) {
-            sender = Long.parseLong(
-                    Cluster.text(session, "SELECT pid FROM pg_stat_replication WHERE application_name <> 'tidemark'"));
+            for (String process : Cluster.texts(session, hanging)) {
+                Signals.send("STOP", Long.parseLong(process));
+            }
         }
-        Signals.send("STOP", sender);
         write();
         moveStore("local", "aside");
         // While it streams, the server removes the file "promote" before it asks the archive.
