@@ -1,6 +1,7 @@
 package io.tidemark.it.cluster;
 
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.ProcessTree;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -114,6 +115,9 @@ public final class WalReceiver implements AutoCloseable {
 
     /** Kills the receiver with {@code kill -9}, and returns what it has said. */
     public String kill() {
+        // A process has no command line while it starts another program, so the search could miss a receiver that has
+        // just started.
+        new ProcessTree(process.process().toHandle()).kill();
         cluster.killProcesses(List.of("receive"));
         return outcome().said();
     }
