@@ -1,7 +1,6 @@
 package io.tidemark.it.cluster;
 
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.pipeline.extras.scratch.ProcessTree;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,7 +116,7 @@ public final class WalReceiver implements AutoCloseable {
     public String kill() {
         // A process has no command line while it starts another program, so the search could miss a receiver that has
         // just started.
-        new ProcessTree(process.process().toHandle()).kill();
+        process.killNow();
         cluster.killProcesses(List.of("receive"));
         return outcome().said();
     }
