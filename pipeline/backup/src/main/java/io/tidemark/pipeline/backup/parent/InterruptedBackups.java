@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.parent;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
@@ -70,7 +71,7 @@ final class InterruptedBackups {
     Mono<List<Pack>> packs(@Nullable BackupLabel parent, Instant now) {
         return Flux.range(0, DAYS_LOOKED_BACK)
                 .map(day -> ObjectNames.backupPrefix(system) + DAY.format(now.minusSeconds(day * 86_400L)))
-                .transform(inTurn(first::list, 1))
+                .transform(sideBySideInOrder(first::list, DAYS_LOOKED_BACK))
                 .collect(TreeMap<BackupLabel, Left>::new, InterruptedBackups::add)
                 .flatMap(labels -> {
                     labels.values().removeIf(left -> left.hasManifest || !left.hasIntent || left.packs.isEmpty());

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -24,12 +25,13 @@ import io.tidemark.pipeline.wal.heap.RelationKind;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -63,9 +65,9 @@ public final class BackupNames {
     private final Header backup;
     private final Scheduler cpu;
 
-    private final Map<Integer, ManifestLine.Pack> packs = new HashMap<>();
-    /** By path: the relation maps, and the files that the catalogs have in almost every database. */
-    private final TreeMap<String, StoredFile> files = new TreeMap<>();
+    private final Map<Integer, ManifestLine.Pack> packs = new ConcurrentHashMap<>();
+    /** By path: the relation maps, and the files that the catalogs have in almost every database. The reading of one database may add to it while others are read. */
+    private final Map<String, StoredFile> files = new ConcurrentSkipListMap<>();
 
     public BackupNames(SealedObjects objects, SystemIdentifier system, Header backup, Scheduler cpu) {
         this.objects = objects;
@@ -79,7 +81,7 @@ public final class BackupNames {
         return look(FIRST_FILES).then(Mono.defer(() -> {
             StoredText text = text();
             return Flux.fromIterable(directories())
-                    .transform(inTurn(directory -> directory(text, directory), 1))
+                    .transform(sideBySideInOrder(directory -> directory(text, directory), DATABASES_AT_ONCE, 1))
                     .collect(ArrayList::new, List::addAll);
         }));
     }

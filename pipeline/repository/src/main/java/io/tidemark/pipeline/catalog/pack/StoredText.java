@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.pack;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Extent;
@@ -23,6 +24,7 @@ import reactor.core.publisher.Mono;
 public final class StoredText {
     private static final int MOST_CHUNKS = 4;
     private static final int MOST_BYTES = MOST_CHUNKS << 20;
+    private static final int CHUNKS_AT_ONCE = 4;
 
     private final StoredChunks chunks;
     private final int blockSize;
@@ -61,7 +63,7 @@ public final class StoredText {
                 : chunks.read(layout)
                         .flatMapIterable(line -> LayoutLine.read(line).chunks())
                         .ofType(LayoutChunk.Stored.class)
-                        .transform(inTurn(stored -> chunks.read(stored.reference()), 1))
+                        .transform(sideBySideInOrder(stored -> chunks.read(stored.reference()), CHUNKS_AT_ONCE, 1))
                         .doOnNext(bytes -> {
                             for (int at = 0; at + blockSize <= bytes.length; at += blockSize) {
                                 pages.accept(ByteBuffer.wrap(bytes, at, blockSize));
