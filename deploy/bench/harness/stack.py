@@ -150,7 +150,7 @@ class Stack:
             tool.send(signal.SIGSTOP)
         open(self.hold, "w", encoding="utf-8").close()
         while len(self._waiting()) < self.given.segments - 1:
-            self.server.pgbench("-n", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
+            self.server.pgbench("-n", "-M", "prepared", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
         rows: str = self.server.sql(ROWS)
         self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
         shutil.rmtree(self.kept, ignore_errors=True)

@@ -42,6 +42,11 @@ class TidemarkOnStack(TidemarkBucket):
     def _init_options(self) -> list[str]:
         return ["--create-keys"]
 
+    def archive_command(self) -> str:
+        """All participants share the server, so the daemon that it starts gets this participant's settings here."""
+        own = [f"{name}={value}" for name, value in self.environment.items() if name.startswith("TIDEMARK_")]
+        return f"export {shlex.join(own)}\n{super().archive_command()}"
+
     def rehearse(self, binaries: str) -> None:
         self._run(["--config", self.configuration, "rehearse", "--scratch", self.home, "--pg-bin", binaries, "--role", USER])
 
