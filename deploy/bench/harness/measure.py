@@ -43,6 +43,13 @@ class Run:
         return self.user + self.system
 
 
+def clean_up_after_signals() -> None:
+    """Python ends at once after SIGTERM or SIGHUP, and would leave the servers running. What nohup ignores stays ignored."""
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) == signal.SIG_DFL:
+            signal.signal(number, lambda received, _frame: sys.exit(128 + received))
+
+
 def run(commands, directory, environment, log, patience=1800, watch=None, as_server=False):
     """Runs shell commands as PostgreSQL runs archive_command (sh -c), and returns the measured values.
 

@@ -4,7 +4,9 @@ import contextlib
 import io
 import json
 import os
+import signal
 import socket
+import subprocess
 import sys
 import tempfile
 import threading
@@ -123,6 +125,27 @@ class Runs(unittest.TestCase):
         self.assertEqual(json.loads(json.dumps(self.run_commands("true").codes)), [0])
 
 
+class Signals(unittest.TestCase):
+    SCRIPT = (
+        "import sys\nfrom harness.measure import clean_up_after_signals\nfrom harness.server import command\n"
+        "clean_up_after_signals()\n"
+        "try: command(['timeout', '120', 'sh', '-c', 'exec >\"$0\"; echo begun; sleep 60; echo survived', sys.argv[1]])\n"
+        "finally: print('cleaned up')\n"
+    )
+
+    def test_a_signal_ends_the_running_step_and_lets_the_servers_be_stopped(self):
+        for number in (signal.SIGTERM, signal.SIGHUP):
+            with self.subTest(number.name), tempfile.TemporaryDirectory() as directory:
+                pipe = os.path.join(directory, "pipe")
+                os.mkfifo(pipe)
+                root = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+                words = ["env", "--default-signal", sys.executable, "-B", "-c", self.SCRIPT, pipe]
+                with subprocess.Popen(words, cwd=root, stdout=subprocess.PIPE, text=True) as bench, open(pipe, encoding="utf-8") as step:
+                    step.readline()
+                    bench.send_signal(number)
+                    self.assertEqual([bench.stdout.read(), bench.wait(), step.read()], ["cleaned up\n", 128 + number, ""])
+
+
 class Relays(unittest.TestCase):
     def test_a_limited_connection_is_counted_and_passes_every_byte(self):
         sent = os.urandom(1 << 20)
@@ -149,7 +172,7 @@ class Relays(unittest.TestCase):
 def run_all():
     """Runs the tests. Returns 0 if all pass."""
     suite = unittest.TestSuite()
-    for case in (Figures, Runs, Relays):
+    for case in (Figures, Runs, Signals, Relays):
         suite.addTests(unittest.defaultTestLoader.loadTestsFromTestCase(case))
     said = io.StringIO()
     with contextlib.redirect_stderr(said):

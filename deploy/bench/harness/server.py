@@ -65,10 +65,15 @@ END;
 
 def command(words, **options):
     """Runs a program that has to succeed, and returns what it said."""
-    done = subprocess.run(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, **options)
+    with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **options) as done:
+        try:
+            said = done.communicate()[0]
+        finally:
+            # If the benchmark is interrupted, `timeout` passes this signal on to the commands below it. It could not do that with SIGKILL.
+            done.terminate()
     if done.returncode != 0:
-        raise SystemExit(f"bench: {' '.join(map(str, words))} ended with {done.returncode}:\n{done.stdout[-3000:]}")
-    return done.stdout
+        raise SystemExit(f"bench: {' '.join(map(str, words))} ended with {done.returncode}:\n{said[-3000:]}")
+    return said
 
 
 class Server:
