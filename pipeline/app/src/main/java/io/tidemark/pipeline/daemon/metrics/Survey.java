@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
@@ -27,7 +28,8 @@ final class Survey<T> {
     private final Mono<T> question;
     private final Duration pause;
     private final Clock clock;
-    private @Nullable Disposable asking;
+    private final Disposable.Swap running = Disposables.swap();
+    private boolean asking;
     private @Nullable Instant asked;
     private @Nullable Instant next;
     private @Nullable T answer;
@@ -60,23 +62,19 @@ final class Survey<T> {
     void askIfDue() {
         synchronized (this) {
             Instant now = clock.instant();
-            if (asking != null || (next != null && now.isBefore(next))) {
+            if (asking || running.isDisposed() || (next != null && now.isBefore(next))) {
                 return;
             }
             asked = now;
             next = now;
-            asking = () -> {};
+            asking = true;
         }
         // outside of the lock, because the answer may come within this call
-        Disposable running = question.doOnSuccess(this::answered)
+        var unused = question.doOnSubscribe(begun -> running.replace(begun::cancel))
+                .doOnSuccess(this::answered)
                 .doOnError(this::failed)
                 .onErrorComplete()
                 .subscribe();
-        synchronized (this) {
-            if (asking != null) {
-                asking = running;
-            }
-        }
     }
 
     private synchronized void answered(@Nullable T found) {
@@ -94,23 +92,22 @@ final class Survey<T> {
     }
 
     private void ended(Instant again) {
-        asking = null;
+        asking = false;
         next = again;
     }
 
     synchronized Answer<T> last() {
         Instant since = asked;
         String problem = failure == null ? null : SystemWords.of(failure);
-        if (asking != null && since != null) {
+        if (asking && since != null) {
             Duration open = Duration.between(since, clock.instant());
             problem = open.compareTo(PATIENCE) > 0 ? "no answer for " + open.toSeconds() + " s" : problem;
         }
         return new Answer<>(answer, answered, problem);
     }
 
-    synchronized void stop() {
-        if (asking != null) {
-            asking.dispose();
-        }
+    /** Cancels the open question, and lets no other begin, because the caller may close the clients that it needs. */
+    void stop() {
+        running.dispose();
     }
 }

@@ -12,6 +12,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.test.publisher.PublisherProbe;
 
 /** If a repository hangs or fails, only its own figures may suffer. */
 final class SurveyTest {
@@ -101,5 +102,26 @@ final class SurveyTest {
         clock.pass(Duration.ofMinutes(1));
         survey.askIfDue();
         assertThat(survey.last().answer()).isEqualTo("next");
+    }
+
+    /** The timer may still hold the surveys of a configuration whose clients are closed already. */
+    @Test
+    void stoppedSurvey_asksNoMore() {
+        answers.add(Mono.just("too late"));
+
+        survey.stop();
+        survey.askIfDue();
+
+        assertThat(answers).hasSize(1);
+    }
+
+    @Test
+    void stopWhileTheQuestionBegins_cancelsIt() {
+        PublisherProbe<String> hanging = PublisherProbe.of(Mono.never());
+        answers.add(hanging.mono().doOnSubscribe(begun -> survey.stop()));
+
+        survey.askIfDue();
+
+        hanging.assertWasCancelled();
     }
 }
