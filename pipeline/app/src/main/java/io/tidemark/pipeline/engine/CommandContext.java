@@ -417,6 +417,6 @@ public final class CommandContext {
 
     /** Ends the threads of the process. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
     public void settle() {
-        engine.settle(this::closeKeyServers, configured::closeFlow);
+        engine.settle(this::closeKeyServers);
     }
 }

@@ -218,6 +218,7 @@ final class ConfiguredStores implements Stores {
                     configuration.get().limits(),
                     occasion.operationDeadline(configuration.get()),
                     engine.random(),
+                    engine.storeTimer(),
                     events.get());
         }
         return flow.around(repository.name(), cluster.name(), store);
@@ -241,9 +242,5 @@ final class ConfiguredStores implements Stores {
         if (opened != null) {
             opened.close();
         }
-    }
-
-    synchronized Mono<Void> closeFlow() {
-        return flow == null ? Mono.empty() : flow.close();
     }
 }

@@ -7,7 +7,6 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -29,6 +28,7 @@ public final class Engine {
     private final Map<String, String> environment;
     private @Nullable FileThreads files;
     private @Nullable Scheduler cpu;
+    private @Nullable Scheduler storeTimer;
     private @Nullable EventLoops loops;
     private @Nullable MemoryBudget memory;
 
@@ -64,6 +64,14 @@ public final class Engine {
         return cpu;
     }
 
+    /** Returns the thread for the pauses and time limits of all stores. It outlives each configuration. */
+    synchronized Scheduler storeTimer() {
+        if (storeTimer == null) {
+            storeTimer = Schedulers.newSingle("timer", /* daemon= */ true);
+        }
+        return storeTimer;
+    }
+
     /** Synchronized, since clients of key servers ask for the loops on any thread. */
     synchronized EventLoops loops() {
         if (loops == null) {
@@ -81,10 +89,10 @@ public final class Engine {
     }
 
     /** Ends the threads. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
-    void settle(Runnable closeClients, Supplier<Mono<Void>> closeStores) {
+    void settle(Runnable closeClients) {
         Await.settle(CLEAN_UP);
         closeClients.run();
-        Mono.whenDelayError(loops == null ? Mono.empty() : loops.close(), end(cpu), end(files), closeStores.get())
+        Mono.whenDelayError(loops == null ? Mono.empty() : loops.close(), end(cpu), end(files), end(storeTimer))
                 .timeout(SETTLE, Schedulers.boundedElastic())
                 .onErrorComplete()
                 .block();

@@ -23,9 +23,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Adds to each store of a process the limits that all of them share, retries, and counters. Only stores behind a network are
@@ -37,16 +35,17 @@ final class StoreFlow {
     private final RetryPolicy policy;
     private final SecureRandom random;
     private final EventLog events;
-    private final Scheduler timer = Schedulers.newSingle("timer", /* daemon= */ true);
+    private final Scheduler timer;
     private final @Nullable Throttle upload;
     private final @Nullable Throttle download;
     private final Map<String, ObjectStore> stores = new LinkedHashMap<>();
     private final Map<String, Meter> meters = new LinkedHashMap<>();
 
     /** @param deadline time limit for one operation on one store */
-    StoreFlow(Limits limits, Duration deadline, SecureRandom random, EventLog events) {
+    StoreFlow(Limits limits, Duration deadline, SecureRandom random, Scheduler timer, EventLog events) {
         this.policy = RetryPolicy.within(deadline);
         this.random = random;
+        this.timer = timer;
         this.events = events;
         this.upload = throttle(limits.upload());
         this.download = throttle(limits.download());
@@ -69,10 +68,6 @@ final class StoreFlow {
     /** Returns the counters by the names of the repositories. */
     Map<String, Meter> meters() {
         return Collections.unmodifiableMap(meters);
-    }
-
-    Mono<Void> close() {
-        return timer.disposeGracefully();
     }
 
     private ObjectStore made(String repository, ObjectStore store) {

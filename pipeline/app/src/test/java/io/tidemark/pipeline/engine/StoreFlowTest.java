@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 /** Which stores get retries, limits and counters. */
@@ -30,13 +32,14 @@ final class StoreFlowTest {
     private static final ObjectName NAME = ObjectName.of("a");
 
     private final List<Event> events = new CopyOnWriteArrayList<>();
+    private final Scheduler timer = Schedulers.newSingle("test-timer");
     private final StoreFlow flow =
-            new StoreFlow(new Limits(1 << 20, 1, null, null), Duration.ofMinutes(1), new SecureRandom(), events::add);
+            new StoreFlow(new Limits(1 << 20, 1, null, null), Duration.ofMinutes(1), new SecureRandom(), timer, events::add);
     private final MemoryStore behind = new MemoryStore();
 
     @AfterEach
     void close() {
-        flow.close().block();
+        timer.dispose();
     }
 
     @Test
