@@ -33,8 +33,8 @@ final class StoreFlowTest {
 
     private final List<Event> events = new CopyOnWriteArrayList<>();
     private final Scheduler timer = Schedulers.newSingle("test-timer");
-    private final StoreFlow flow =
-            new StoreFlow(new Limits(1 << 20, 1, null, null), Duration.ofMinutes(1), new SecureRandom(), timer, events::add);
+    private final StoreFlow flow = new StoreFlow(
+            new Limits(1 << 20, 1, null, null), Duration.ofMinutes(1), new SecureRandom(), timer, events::add);
     private final MemoryStore behind = new MemoryStore();
 
     @AfterEach
