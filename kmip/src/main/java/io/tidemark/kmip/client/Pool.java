@@ -105,7 +105,7 @@ final class Pool implements Exchange.Sender, Connection.Owner {
             retired.remove(connection);
             Future<?> alarm = connection.poolEntry().alarm;
             if (alarm != null) {
-                alarm.cancel(false);
+                Alarms.cancel(alarm);
             }
         });
     }

@@ -57,14 +57,14 @@ final class WaitingRequests {
         if (first == null) {
             return null;
         }
-        first.alarm().cancel(false);
+        Alarms.cancel(first.alarm());
         return first.exchange();
     }
 
     void remove(Exchange<?> exchange) {
         for (Entry entry : entries) {
             if (entry.exchange() == exchange) {
-                entry.alarm().cancel(false);
+                Alarms.cancel(entry.alarm());
                 entries.remove(entry);
                 return;
             }

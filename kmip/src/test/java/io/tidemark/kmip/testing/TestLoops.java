@@ -9,6 +9,7 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Event loops for one test. */
 public final class TestLoops {
@@ -17,10 +18,15 @@ public final class TestLoops {
     private TestLoops() {}
 
     public static EventLoopGroup open(int threads) {
+        return refusing(threads, task -> false);
+    }
+
+    /** Returns loops that refuse some tasks, as a loop does that has just ended. */
+    public static EventLoopGroup refusing(int threads, Predicate<Runnable> isRefused) {
         return new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory()) {
             @Override
             protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... unused) {
-                return new Closing(this, executor, handlers);
+                return new Closing(this, executor, handlers, isRefused);
             }
         };
     }
@@ -32,8 +38,19 @@ public final class TestLoops {
 
     /** Netty's own class (4.2.18) leaves connections open, and their buffers unreleased, if it is stopped while tasks run. */
     private static final class Closing extends SingleThreadIoEventLoop {
-        Closing(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers) {
+        private final Predicate<Runnable> isRefused;
+
+        Closing(IoEventLoopGroup group, Executor executor, IoHandlerFactory handlers, Predicate<Runnable> isRefused) {
             super(group, executor, handlers);
+            this.isRefused = isRefused;
+        }
+
+        @Override
+        protected void addTask(Runnable task) {
+            if (isRefused.test(task)) {
+                reject();
+            }
+            super.addTask(task);
         }
 
         @Override

@@ -17,11 +17,14 @@ import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import io.tidemark.pipeline.failure.UsageError;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -135,9 +138,19 @@ public final class EventLoops {
         };
     }
 
-    /** Ends the threads. Running work has {@value #LINGER_SECONDS} seconds to finish. */
+    /**
+     * Ends the threads. All of them first run the tasks that they already have, because a task that closes a connection may
+     * need another loop, for example to cancel a timer. Later work has {@value #LINGER_SECONDS} seconds to finish.
+     */
     public Mono<Void> close() {
-        return Mono.create(sink ->
-                group.shutdownGracefully(0, LINGER_SECONDS, TimeUnit.SECONDS).addListener(ended -> sink.success()));
+        return Flux.fromIterable(group)
+                .flatMap(EventLoops::earlierTasks)
+                .then(Mono.create(sink -> group.shutdownGracefully(0, LINGER_SECONDS, TimeUnit.SECONDS)
+                        .addListener(ended -> sink.success())));
+    }
+
+    /** Completes when the loop has run the tasks that it has now, or if it has ended. */
+    private static Mono<Void> earlierTasks(EventExecutor loop) {
+        return Mono.<Void>create(sink -> loop.execute(sink::success)).onErrorComplete(RejectedExecutionException.class);
     }
 }

@@ -4,15 +4,40 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class EventLoopsTest {
     private static final int PATIENCE_SECONDS = 20;
+
+    @Test
+    void close_endsNoLoopBeforeTheEarlierTasksOfAllHaveRun() {
+        EventLoops loops = EventLoops.open(2);
+        EventLoop slow = loops.next();
+        EventLoop other = loops.next();
+        CompletableFuture<String> handedOver = new CompletableFuture<>();
+        slow.execute(() -> {
+            long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
+            while (!other.isShutdown() && System.nanoTime() - until < 0) {
+                // An event loop must not sleep.
+            }
+            other.execute(() -> handedOver.complete("ran"));
+        });
+
+        loops.close().block(Duration.ofSeconds(PATIENCE_SECONDS));
+
+        assertThat(handedOver).isCompleted();
+        assertThat(loops.group().isTerminated()).isTrue();
+        loops.close().block(Duration.ofSeconds(PATIENCE_SECONDS));
+    }
 
     @ParameterizedTest
     @EnumSource(EventLoops.Transport.class)
