@@ -5,10 +5,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.tidemark.pipeline.engine.console.Printable;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -50,8 +52,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** The time in the host's zone, the level, the message, and the fields as {@code name=value}. No stack trace. */
-    private static final class Line extends LayoutBase<ILoggingEvent> {
+    /**
+     * The time in the host's zone, the level, the message, the exception that a library may have added, and the fields as
+     * {@code name=value}. No stack trace.
+     */
+    static final class Line extends LayoutBase<ILoggingEvent> {
         @Override
         public String doLayout(ILoggingEvent event) {
             StringJoiner fields = new StringJoiner(" ");
@@ -60,7 +65,15 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             }
             String level = event.getLevel().toString();
             return Time.FORM.format(event.getInstant()) + " " + level + " ".repeat(6 - level.length())
-                    + event.getFormattedMessage() + " " + fields + "\n";
+                    + event.getFormattedMessage() + exception(event) + " " + fields + "\n";
+        }
+
+        private static String exception(ILoggingEvent event) {
+            StringJoiner causes = new StringJoiner("; caused by ", " (", ")").setEmptyValue("");
+            for (IThrowableProxy one = event.getThrowableProxy(); one != null; one = one.getCause()) {
+                causes.add(one.getClassName() + (one.getMessage() == null ? "" : ": " + one.getMessage()));
+            }
+            return Printable.of(causes.toString());
         }
     }
 
