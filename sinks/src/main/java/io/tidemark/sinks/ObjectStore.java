@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
  * <li><b>Errors are {@link StoreException}s</b>, which say whether a retry can help. Errors of a body are passed on unchanged.
  * The store itself does not retry.
  * <li><b>Lazy.</b> Methods do nothing until subscribed, and each subscription does the work again. Cancelling releases buffers,
- * files and connections.
+ * files and connections. A read that was already sent may keep its connection for ten more seconds.
  * </ol>
  *
  * <p>It does not promise that content is authentic (the seal shows that), that an object stays (people with access to the

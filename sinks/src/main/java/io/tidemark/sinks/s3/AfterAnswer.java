@@ -3,6 +3,7 @@ package io.tidemark.sinks.s3;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -26,10 +27,19 @@ final class AfterAnswer implements Executor {
     public void execute(Runnable completion) {
         for (EventExecutor loop : loops) {
             if (loop.inEventLoop()) {
-                loop.execute(() -> scheduler.schedule(completion));
+                loop.execute(() -> handOver(completion));
                 return;
             }
         }
-        scheduler.schedule(completion);
+        handOver(completion);
+    }
+
+    private void handOver(Runnable completion) {
+        try {
+            scheduler.schedule(completion);
+        } catch (RejectedExecutionException ended) {
+            // The answer to a cancelled request may come after the program has ended its scheduler.
+            completion.run();
+        }
     }
 }

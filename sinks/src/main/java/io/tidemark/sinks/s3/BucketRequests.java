@@ -88,7 +88,7 @@ final class BucketRequests {
 
     /** Returns a page of the upload's parts, or nothing if the upload is gone. */
     private Mono<ListPartsResponse> parts(MultipartUpload upload, @Nullable Integer marker) {
-        return requests.call(
+        return requests.read(
                         new Request("s3:ListMultipartUploadParts", requests.where(upload.key())),
                         () -> client.listParts(request -> request.bucket(bucket)
                                 .key(upload.key())
@@ -109,7 +109,7 @@ final class BucketRequests {
 
     private Mono<ListMultipartUploadsResponse> page(
             @Nullable String prefix, @Nullable String keyMarker, @Nullable String uploadMarker) {
-        return requests.call(
+        return requests.read(
                 new Request("s3:ListBucketMultipartUploads", requests.where(prefix == null ? "" : prefix)),
                 () -> client.listMultipartUploads(request -> request.bucket(bucket)
                         .prefix(prefix)
@@ -121,7 +121,7 @@ final class BucketRequests {
 
     /** Returns the bucket's lifecycle rules, or an empty list if it has none. */
     Mono<List<LifecycleRule>> lifecycle() {
-        return requests.call(
+        return requests.read(
                         new Request("s3:GetLifecycleConfiguration", "s3://" + bucket),
                         () -> client.getBucketLifecycleConfiguration(
                                 request -> request.bucket(bucket).overrideConfiguration(within(QUICK))))
@@ -145,7 +145,7 @@ final class BucketRequests {
     }
 
     private Mono<ListBucketIntelligentTieringConfigurationsResponse> tiering(@Nullable String token) {
-        return requests.call(
+        return requests.read(
                 new Request("s3:GetIntelligentTieringConfiguration", "s3://" + bucket),
                 () -> client.listBucketIntelligentTieringConfigurations(request ->
                         request.bucket(bucket).continuationToken(token).overrideConfiguration(within(QUICK))));
@@ -153,7 +153,7 @@ final class BucketRequests {
 
     /** Returns the default rule of Object Lock; empty if the bucket has none. */
     Mono<LockRule> defaultLock() {
-        return requests.call(
+        return requests.read(
                         new Request("s3:GetBucketObjectLockConfiguration", "s3://" + bucket),
                         () -> client.getObjectLockConfiguration(
                                 request -> request.bucket(bucket).overrideConfiguration(within(QUICK))))
@@ -175,7 +175,7 @@ final class BucketRequests {
      */
     Mono<ListObjectVersionsResponse> versions(
             String prefix, @Nullable String keyMarker, @Nullable String versionMarker) {
-        return requests.call(
+        return requests.read(
                 new Request("s3:ListBucketVersions", requests.where(prefix)),
                 () -> client.listObjectVersions(request -> request.bucket(bucket)
                         .prefix(prefix)
@@ -191,7 +191,7 @@ final class BucketRequests {
      * @param range in the form of the HTTP header; null for the whole object
      */
     Mono<ReadObject> get(String key, String version, @Nullable String range) {
-        return ReadObject.of(transformers -> requests.call(
+        return ReadObject.of(transformers -> requests.read(
                 new Request("s3:GetObjectVersion", requests.where(key)),
                 () -> client.getObject(
                         request -> request.bucket(bucket)

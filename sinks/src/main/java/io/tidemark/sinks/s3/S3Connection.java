@@ -144,8 +144,12 @@ public final class S3Connection implements AutoCloseable {
         credentials.close();
     }
 
+    /**
+     * Does not wait. Requests that are ending pass tasks from one loop to the other, so each loop takes tasks for a moment
+     * longer. Netty would log a warning for each task that is refused.
+     */
     private static void end(SdkEventLoopGroup loops) {
-        var unused = loops.eventLoopGroup().shutdownGracefully(0, 2, TimeUnit.SECONDS);
+        var unused = loops.eventLoopGroup().shutdownGracefully(500, 2000, TimeUnit.MILLISECONDS);
     }
 
     private static S3AsyncClient client(

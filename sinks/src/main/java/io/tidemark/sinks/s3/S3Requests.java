@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -47,6 +48,8 @@ final class S3Requests {
      * nothing moves.
      */
     private static final Duration LONG = Duration.ofMinutes(30);
+    /** How long a cancelled read may keep its connection. On a busy host, answers take seconds. */
+    private static final Duration AFTER_CANCEL = Duration.ofSeconds(10);
 
     private final S3AsyncClient client;
     private final S3Settings settings;
@@ -79,6 +82,24 @@ final class S3Requests {
     /** Sends a request and translates its errors. If the store refuses the credentials and there are fresh ones, sends it once more. */
     <T> Mono<T> call(Request asked, Supplier<CompletableFuture<T>> request) {
         return failure.credentials().renewing(request, sending -> once(asked, sending));
+    }
+
+    /**
+     * Like {@link #call}, for a request that changes nothing. If the subscriber cancels, the request may run a little longer, and
+     * its answer is dropped. If the SDK (2.61.4) cancels a request while it connects or while the answer arrives, it may lose the
+     * answer's buffer, and it logs warnings about its own state.
+     */
+    <T> Mono<T> read(Request asked, Supplier<CompletableFuture<T>> request) {
+        return call(asked, () -> {
+            CompletableFuture<T> running = request.get();
+            CompletableFuture<T> wanted = running.copy();
+            var unused = wanted.whenComplete((answer, error) -> {
+                if (wanted.isCancelled()) {
+                    var unusedToo = running.orTimeout(AFTER_CANCEL.toMillis(), TimeUnit.MILLISECONDS);
+                }
+            });
+            return wanted;
+        });
     }
 
     private <T> Mono<T> once(Request asked, Supplier<CompletableFuture<T>> request) {
@@ -215,7 +236,7 @@ final class S3Requests {
     /** @param range in the form of the HTTP header; null for the whole object */
     Mono<ReadObject> get(ObjectName name, @Nullable String range) {
         String key = key(name);
-        return ReadObject.of(transformers -> call(
+        return ReadObject.of(transformers -> read(
                         asksFor(key),
                         () -> client.getObject(
                                 request -> request.bucket(settings.bucket())
@@ -272,7 +293,7 @@ final class S3Requests {
     }
 
     Mono<HeadObjectResponse> head(String key) {
-        return call(
+        return read(
                         asksFor(key),
                         () -> client.headObject(request -> request.bucket(settings.bucket())
                                 .key(key)
@@ -311,7 +332,7 @@ final class S3Requests {
     /** @param most the longest page; null for the store's own limit */
     private Mono<ListObjectsV2Response> page(
             String prefix, @Nullable String after, @Nullable String token, @Nullable Integer most) {
-        return call(
+        return read(
                 new Request("s3:ListBucket", where(prefix)),
                 () -> client.listObjectsV2(request -> request.bucket(settings.bucket())
                         .prefix(prefix)

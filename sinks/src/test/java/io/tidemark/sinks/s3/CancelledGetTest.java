@@ -10,11 +10,21 @@ import io.tidemark.sinks.testing.CountingLeakDetector;
 import io.tidemark.sinks.testing.s3.ScriptedS3;
 import io.tidemark.sinks.upload.PartMemory;
 import io.tidemark.sinks.upload.PartPlan;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -40,7 +50,7 @@ final class CancelledGetTest {
     @ValueSource(booleans = {false, true})
     void answerThatNobodyReads_leavesNoBuffer(boolean ofARange) {
         try (ScriptedS3 server = ScriptedS3.playing();
-                S3Connection connection = connected(server)) {
+                S3Connection connection = connected(server.endpoint())) {
             S3Store store = connection.store("prod");
             store.putIfAbsent(NAME, ObjectBody.of(new byte[100])).then().block(LIMIT);
             CountingLeakDetector.forgetThoseOfTheSdk();
@@ -55,23 +65,72 @@ final class CancelledGetTest {
                         .block(LIMIT);
             }
 
-            assertThat(Flux.interval(Duration.ofMillis(10))
-                            .onBackpressureDrop()
-                            .take(LIMIT)
-                            .any(tick -> !CountingLeakDetector.anyOpenInTheSdk())
-                            .block())
-                    .as("the SDK has released what it has received")
-                    .isTrue();
+            assertAllReleased();
         }
     }
 
-    private S3Connection connected(ScriptedS3 server) {
+    @Test
+    @Tag("slow")
+    void requestsCancelledAtAnyMoment_leaveNoBuffer() {
+        try (ScriptedS3 server = ScriptedS3.playing();
+                S3Connection connection = connected(server.endpoint())) {
+            S3Store store = connection.store("prod");
+            store.putIfAbsent(NAME, ObjectBody.of(new byte[100])).then().block(LIMIT);
+            CountingLeakDetector.forgetThoseOfTheSdk();
+            SplittableRandom moments = new SplittableRandom(1);
+
+            for (int i = 0; i < 200; i++) {
+                Disposable reading = Flux.just(NAME, NAME, NAME, ObjectName.of("missing"))
+                        .flatMap(name ->
+                                store.get(name).doOnNext(ByteBuf::release).onErrorComplete())
+                        .subscribe();
+                LockSupport.parkNanos(moments.nextLong(Duration.ofMillis(20).toNanos()));
+                reading.dispose();
+                // A whole read still works. It also keeps the cancelled ones from piling up on a busy machine.
+                assertThat(store.get(NAME).doOnNext(ByteBuf::release).count().block(LIMIT))
+                        .isPositive();
+            }
+
+            assertAllReleased();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void cancelledRequestThatGetsNoAnswer_closesItsConnection() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                S3Connection connection = connected(URI.create("http://127.0.0.1:" + silent.getLocalPort()))) {
+            silent.setSoTimeout((int) LIMIT.toMillis());
+            Disposable reading = connection.store("prod").get(NAME).subscribe(ByteBuf::release);
+            try (Socket accepted = silent.accept()) {
+                // The client closes a connection on which nothing moves only after 30 s.
+                accepted.setSoTimeout(20_000);
+                assertThat(accepted.getInputStream().read()).isEqualTo('G');
+
+                reading.dispose();
+
+                assertThat(accepted.getInputStream().readAllBytes()).asString().contains("/p/prod/small");
+            }
+        }
+    }
+
+    private static void assertAllReleased() {
+        assertThat(Flux.interval(Duration.ofMillis(10))
+                        .onBackpressureDrop()
+                        .take(LIMIT)
+                        .any(tick -> !CountingLeakDetector.anyOpenInTheSdk())
+                        .block())
+                .as("the SDK has released what it has received")
+                .isTrue();
+    }
+
+    private S3Connection connected(URI endpoint) {
         return S3Connection.open(
                 new S3Settings(
                         ScriptedS3.BUCKET,
                         "p/",
                         "eu-west-3",
-                        server.endpoint(),
+                        endpoint,
                         S3Settings.Addressing.PATH,
                         null,
                         WriteOptions.PLAIN,
