@@ -24,7 +24,6 @@ import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -143,10 +142,12 @@ public final class EventLoops {
      * need another loop, for example to cancel a timer. Later work has {@value #LINGER_SECONDS} seconds to finish.
      */
     public Mono<Void> close() {
-        return Flux.fromIterable(group)
-                .flatMap(EventLoops::earlierTasks)
-                .then(Mono.create(sink -> group.shutdownGracefully(0, LINGER_SECONDS, TimeUnit.SECONDS)
-                        .addListener(ended -> sink.success())));
+        Mono<Void> earlier = Mono.empty();
+        for (EventExecutor loop : group) {
+            earlier = earlier.then(earlierTasks(loop));
+        }
+        return earlier.then(Mono.create(sink ->
+                group.shutdownGracefully(0, LINGER_SECONDS, TimeUnit.SECONDS).addListener(ended -> sink.success())));
     }
 
     /** Completes when the loop has run the tasks that it has now, or if it has ended. */
