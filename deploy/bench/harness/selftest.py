@@ -169,10 +169,43 @@ class Relays(unittest.TestCase):
         self.assertEqual([relay.take_answered(), relay.take_answered()], [1000, 0])
 
 
+class Mistakes(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.bin = directory.name
+        self.work = os.path.join(self.bin, "work")
+        for name in ("initdb", "pg_ctl", "postgres", "psql", "pgbench", "pg_tde_archive_decrypt", "pg_tde_restore_encrypt", "other"):
+            os.symlink("/bin/false", os.path.join(self.bin, name))
+
+    def refusal(self, scenario, *mistake):
+        bench = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "bench")
+        servers = ["--bucket", "other", "--kmip", "other"] if scenario == "stack" else []
+        sound = ["--postgres", self.bin, "--pgbackrest", "/bin/false", "--tidemark", "/bin/false", "--work", self.work, *servers]
+        done = subprocess.run([sys.executable, bench, scenario, *sound, *mistake], env={"PATH": self.bin}, capture_output=True, text=True)
+        self.assertEqual([done.returncode, len(done.stderr.splitlines()), os.path.exists(self.work)], [2, 1, False], done.stderr)
+        return done.stderr
+
+    def test_a_wrong_program_is_named_with_its_option(self):
+        for option in ("--bucket", "--kmip", "--pgbackrest", "--tidemark"):
+            for wrong in (os.path.join(self.bin, "mistyped"), self.bin):
+                with self.subTest(option=option, wrong=wrong):
+                    self.assertRegex(self.refusal("stack", option, wrong), f"cannot run {wrong}: .*{option}")
+
+    def test_debians_server_is_advised_only_where_pg_tde_is_not_needed(self):
+        self.assertIn("apt-get install postgresql-15", self.refusal("backup", "--postgres", "/nowhere"))
+        for words in (["stack"], ["backup", "--pg-tde"]):
+            self.assertRegex(self.refusal(*words, "--postgres", "/nowhere"), "with pg_tde to --postgres$")
+
+    def test_the_stack_needs_perconas_wrappers(self):
+        os.remove(os.path.join(self.bin, "pg_tde_restore_encrypt"))
+        self.assertRegex(self.refusal("stack"), "pg_tde_restore_encrypt: .*with pg_tde")
+
+
 def run_all():
     """Runs the tests. Returns 0 if all pass."""
     suite = unittest.TestSuite()
-    for case in (Figures, Runs, Signals, Relays):
+    for case in (Figures, Runs, Signals, Relays, Mistakes):
         suite.addTests(unittest.defaultTestLoader.loadTestsFromTestCase(case))
     said = io.StringIO()
     with contextlib.redirect_stderr(said):

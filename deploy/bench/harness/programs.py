@@ -1,0 +1,51 @@
+"""Checks the programs that the options name, before the benchmark makes anything."""
+
+import argparse
+import os
+import shutil
+
+from .server import CLIENTS, PROGRAMS
+
+WRAPPERS = ("pg_tde_archive_decrypt", "pg_tde_restore_encrypt")
+SERVERS = {"bucket": "versitygw or MinIO", "kmip": "PyKMIP's pykmip-server", "sftp": "OpenSSH's sshd"}
+
+
+def find_servers(given: argparse.Namespace) -> None:
+    """Replaces the name of each server's program by its absolute path. The name may be one on the PATH."""
+    for option in SERVERS:
+        named = getattr(given, option, None)
+        if named and (found := shutil.which(named)):
+            setattr(given, option, os.path.abspath(found))
+
+
+def faults(given: argparse.Namespace) -> list[str]:
+    """Says which programs the current user cannot run, and what to do about each."""
+    found = _of_postgres(given)
+    if given.peer == "pgbackrest" and not _runs(given.pgbackrest):
+        found.append(f"cannot run {given.pgbackrest}: install the package pgbackrest, or give --pgbackrest PROGRAM or --peer none")
+    if not _runs(given.tidemark):
+        found.append(f"cannot run {given.tidemark}: give Tidemark's launcher to --tidemark")
+    for option, what in SERVERS.items():
+        program = getattr(given, option, None)
+        if program and not _runs(program):
+            found.append(f"cannot run {program}: give {what} to --{option}")
+    return found
+
+
+def _of_postgres(given: argparse.Namespace) -> list[str]:
+    needed = {os.path.join(given.clients if name in CLIENTS else given.postgres, name): package for name, package in PROGRAMS.items()}
+    if given.scenario == "stack" and given.peer == "pgbackrest":
+        needed |= {os.path.join(given.postgres, name): "" for name in WRAPPERS}
+    missing = [program for program in needed if not _runs(program)]
+    if not missing:
+        return []
+    if given.scenario == "stack" or given.pg_tde:
+        advice = "give the bin directory of a PostgreSQL with pg_tde to --postgres"
+    else:
+        packages = " ".join(sorted({needed[program] for program in missing}))
+        advice = f"give PostgreSQL's bin directory to --postgres, or leave that out and run `apt-get install {packages}`"
+    return [f"cannot run {missing[0]}: {advice}"]
+
+
+def _runs(program: str) -> bool:
+    return os.path.isfile(program) and os.access(program, os.X_OK)
