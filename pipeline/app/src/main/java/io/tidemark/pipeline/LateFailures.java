@@ -1,6 +1,7 @@
 package io.tidemark.pipeline;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.failure.Detour;
 import java.util.function.Consumer;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Hooks;
@@ -9,6 +10,7 @@ import reactor.util.Loggers;
 /**
  * Takes the failures that arrive after their flow has ended. If several requests run side by side, a damaged object or a lost store makes
  * all of them fail. The flow reports the first failure, and Reactor would log each other one as an error, with its stack.
+ * The same holds for a {@link Detour}.
  */
 final class LateFailures implements Consumer<Throwable> {
     private final Consumer<Throwable> bugs;
@@ -30,7 +32,8 @@ final class LateFailures implements Consumer<Throwable> {
 
     @Override
     public void accept(Throwable late) {
-        if (ExitCode.of(Exceptions.unwrap(late)) == ExitCode.BUG) {
+        Throwable failure = Exceptions.unwrap(late);
+        if (!(failure instanceof Detour) && ExitCode.of(failure) == ExitCode.BUG) {
             bugs.accept(late);
         }
     }

@@ -22,8 +22,11 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.ObjectStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -258,6 +261,21 @@ final class ArchitectureTest {
                 .should()
                 .notDeclareThrowableOfType(Exception.class)
                 .check(ALL);
+    }
+
+    /** The log takes any other exception for a bug if it arrives after its flow has ended. */
+    @Test
+    void uncheckedExceptions_ofThePipeline_areFailuresOrDetours() {
+        // These never pass through a flow.
+        Set<String> synchronous = Set.of("PassedOn", "Malformed", "Unusual");
+        assertThat(ALL.stream()
+                        .filter(type -> type.getPackageName().startsWith("io.tidemark.pipeline"))
+                        .filter(type -> type.isAssignableTo(RuntimeException.class))
+                        .filter(type -> !type.isAssignableTo(TidemarkException.class))
+                        .filter(type -> !type.isAssignableTo(UncheckedIOException.class))
+                        .filter(type -> !type.isAssignableTo(Detour.class))
+                        .map(JavaClass::getSimpleName))
+                .containsExactlyInAnyOrderElementsOf(synchronous);
     }
 
     @Test

@@ -2,7 +2,9 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.backup.pack.EarlierLost;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.restore.request.SourceLost;
 import io.tidemark.sinks.StoreUnavailable;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
+import reactor.core.publisher.Operators;
 import reactor.test.publisher.TestPublisher;
+import reactor.util.context.Context;
 
 final class LateFailuresTest {
     private final List<Throwable> logged = new ArrayList<>();
@@ -42,5 +46,16 @@ final class LateFailuresTest {
 
         assertThat(reported).hasValue(first);
         assertThat(logged).containsExactly(bug);
+    }
+
+    @Test
+    void detourThatSeveralStepsAskFor_isNotLogged() {
+        new LateFailures(logged::add).install();
+        StoreUnavailable lost = new StoreUnavailable("the connection was closed", null);
+
+        Operators.onErrorDropped(new SourceLost(lost), Context.empty());
+        Operators.onErrorDropped(new EarlierLost(lost), Context.empty());
+
+        assertThat(logged).isEmpty();
     }
 }

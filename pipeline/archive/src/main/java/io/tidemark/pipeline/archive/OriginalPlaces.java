@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.pipeline.catalog.manifest.LinkTarget;
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.PgControl;
@@ -32,7 +33,7 @@ final class OriginalPlaces implements CreatedTablespaces {
     }
 
     /** The place of a tablespace has to be looked at first. */
-    static final class Unseen extends RuntimeException {
+    static final class Unseen extends Detour {
         private static final long serialVersionUID = 1L;
 
         private final long tablespace;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.stage.RewriteWal;
 import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -174,7 +175,7 @@ final class ReplayRewriting {
     }
 
     /** A record needs the new principal key, which was not fetched yet. */
-    private static final class KeyWanted extends RuntimeException {
+    private static final class KeyWanted extends Detour {
         private static final long serialVersionUID = 1L;
 
         KeyWanted() {

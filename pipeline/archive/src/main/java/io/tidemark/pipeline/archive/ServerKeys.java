@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.config.TdeSettings;
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -183,7 +184,7 @@ public final class ServerKeys {
     }
 
     /** The segment may have been decrypted with the wrong ranges, and has to be read again. */
-    static final class KeysChanged extends RuntimeException {
+    static final class KeysChanged extends Detour {
         private static final long serialVersionUID = 1L;
 
         KeysChanged() {

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
@@ -38,7 +39,7 @@ final class StandbyRound {
     }
 
     /** Ends the delivery of a file that is only compared. */
-    private static final class NotWanted extends RuntimeException {
+    private static final class NotWanted extends Detour {
         private static final long serialVersionUID = 1L;
 
         NotWanted() {

@@ -7,14 +7,17 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
@@ -39,6 +42,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
+import reactor.util.context.Context;
 
 /** archive-push of a server whose WAL pg_tde encrypts. No plaintext of it leaves the process. */
 final class EncryptedPushTest {
@@ -331,6 +337,34 @@ final class EncryptedPushTest {
 
         assertThat(read(ObjectNames.segment(server.system(), WalFixtures.name(PLAIN_TO_ENCRYPTED))))
                 .isEqualTo(server.plain().get(PLAIN_TO_ENCRYPTED));
+    }
+
+    /** Each repository notices the change by itself, and only the first of them ends the reading. */
+    @Test
+    void walKeysThatChangeWhileThreeRepositoriesRead_giveAllOfThemThePlainSegment() throws IOException {
+        server.into(bench);
+        Path file = bench.data.resolve("pg_tde/wal_keys");
+        Mono<Void> change =
+                Mono.<Void>fromRunnable(() -> write(file, longer(file))).cache();
+        List<MemoryStore> stores = List.of(store, new MemoryStore("memory:b"), new MemoryStore("memory:c"));
+        for (int i = 0; i < stores.size(); i++) {
+            Repository repository = bench.repository("r" + i, stores.get(i));
+            Requirement requirement = i < 2 ? Requirement.REQUIRED : Requirement.OPTIONAL;
+            bench.opening(repository.name(), requirement, change.thenReturn(repository));
+        }
+        bench.offer(ONE_KEY, server.raw().get(ONE_KEY));
+        List<Throwable> late = new CopyOnWriteArrayList<>();
+
+        done(bench.push(ONE_KEY)
+                .contextWrite(Context.of("reactor.onErrorDropped.local", (Consumer<Throwable>) late::add)));
+
+        assertThat(late).allMatch(one -> one instanceof Detour || one instanceof TidemarkException);
+        ObjectName segment = ObjectNames.segment(server.system(), WalFixtures.name(ONE_KEY));
+        for (MemoryStore each : stores) {
+            assertThat(Bytes.joined(bench.repository("read", each).objects().file(segment))
+                            .block())
+                    .isEqualTo(server.plain().get(ONE_KEY));
+        }
     }
 
     @Test

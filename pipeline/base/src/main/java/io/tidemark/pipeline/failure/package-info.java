@@ -2,7 +2,7 @@
  * The failures that Tidemark reports: one class for each way to deal with a failure.
  * Start with {@link io.tidemark.pipeline.failure.TidemarkException}, whose subclasses are all here; {@link
  * io.tidemark.pipeline.failure.FailureKind} decides the exit code. {@link io.tidemark.pipeline.failure.SystemWords} turns errors of the
- * operating system into words for people.
+ * operating system into words for people. A {@link io.tidemark.pipeline.failure.Detour} is no failure, and stays inside Tidemark.
  * Source: docs/reference/exit-codes.md.
  */
 @NullMarked

@@ -11,6 +11,7 @@ import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.SmallObject;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.keys.GenerationProblem.Kind;
 import io.tidemark.sinks.ObjectStore;
@@ -179,7 +180,7 @@ final class GenerationReader {
     }
 
     /** Carries a problem through a reactive chain. It does not leave this package. */
-    static final class Refused extends RuntimeException {
+    static final class Refused extends Detour {
         private static final long serialVersionUID = 1L;
 
         final transient GenerationProblem problem;

@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.backup.pack;
 
+import io.tidemark.pipeline.failure.Detour;
+
 /** The data of an unchanged file cannot be read from the earlier backup that has it. The backup starts again as a full one. */
-public final class EarlierLost extends RuntimeException {
+public final class EarlierLost extends Detour {
     private static final long serialVersionUID = 1L;
 
     public EarlierLost(Throwable cause) {

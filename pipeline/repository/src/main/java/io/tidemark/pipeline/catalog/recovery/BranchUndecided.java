@@ -1,17 +1,18 @@
 package io.tidemark.pipeline.catalog.recovery;
 
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 
 /**
  * Says that the user must choose a branch of the WAL. This ends the planning for all repositories: another repository may
  * simply not have the second branch, and must not decide for that reason.
  */
-public final class BranchUndecided extends RuntimeException {
+public final class BranchUndecided extends Detour {
     private static final long serialVersionUID = 1L;
     private final transient RefusedForSafety refusal;
 
     public BranchUndecided(RefusedForSafety refusal) {
-        super(refusal);
+        super(refusal.getMessage(), refusal);
         this.refusal = refusal;
     }
 

@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.restore.holes;
 
+import io.tidemark.pipeline.failure.Detour;
+
 /** Says why a copy with {@link Holes} cannot give the rows. Users never see this exception: the command then restores a copy without holes. */
-public final class WholeDatabaseNeeded extends RuntimeException {
+public final class WholeDatabaseNeeded extends Detour {
     public WholeDatabaseNeeded(String why) {
         super(why);
     }

@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.restore.request;
 
+import io.tidemark.pipeline.failure.Detour;
+
 /**
  * Says that reading from the repository failed, and not writing to the disk. {@code Restore.run} then continues with
  * another repository. Callers of {@code Restore} never see this exception: they get its cause.
  */
-public final class SourceLost extends RuntimeException {
+public final class SourceLost extends Detour {
     private final RuntimeException why;
 
     /** @param why one for which {@code Unreadable.isFromRepository} holds */

@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.extras.wrapper;
 
+import io.tidemark.pipeline.failure.Detour;
+
 /** The inner command has failed by itself. The wrapper ends with the same exit code. */
-public final class CommandEnded extends RuntimeException {
+public final class CommandEnded extends Detour {
     private static final long serialVersionUID = 1L;
 
     private final int status;
