@@ -99,7 +99,10 @@ class Server:
     def encrypt(self, add_provider: str) -> None:
         """Makes pg_tde encrypt the tables that are created from now on. The call of `add_provider` makes the key provider "keys"."""
         self.configure("shared_preload_libraries = 'pg_tde'")
-        self.start()
+        try:
+            self.start()
+        except SystemExit as failure:
+            raise SystemExit(f"{failure}bench: {self.data}.log says why. --postgres must name a PostgreSQL that has pg_tde") from None
         try:
             self.sql("CREATE EXTENSION pg_tde")
             self.sql(f"SELECT {add_provider}")
