@@ -21,13 +21,13 @@ def find_servers(given: argparse.Namespace) -> None:
 def faults(given: argparse.Namespace) -> list[str]:
     """Says which programs the current user cannot run, and what to do about each."""
     found = _of_postgres(given)
-    if given.peer == "pgbackrest" and not _runs(given.pgbackrest):
+    if given.peer == "pgbackrest" and not can_run(given.pgbackrest):
         found.append(f"cannot run {given.pgbackrest}: install the package pgbackrest, or give --pgbackrest PROGRAM or --peer none")
-    if not _runs(given.tidemark):
+    if not can_run(given.tidemark):
         found.append(f"cannot run {given.tidemark}: give Tidemark's launcher to --tidemark")
     for option, what in SERVERS.items():
         program = getattr(given, option, None)
-        if program and not _runs(program):
+        if program and not can_run(program):
             found.append(f"cannot run {program}: give {what} to --{option}")
     return found
 
@@ -36,10 +36,12 @@ def _of_postgres(given: argparse.Namespace) -> list[str]:
     needed = {os.path.join(given.clients if name in CLIENTS else given.postgres, name): package for name, package in PROGRAMS.items()}
     if given.scenario == "stack" and given.peer == "pgbackrest":
         needed |= {os.path.join(given.postgres, name): "" for name in WRAPPERS}
-    missing = [program for program in needed if not _runs(program)]
+    missing = [program for program in needed if not can_run(program)]
     if not missing:
         return []
-    if given.scenario == "stack" or given.pg_tde:
+    if given.clients != given.postgres and os.path.basename(missing[0]) in CLIENTS:
+        advice = "give the directory of psql and pgbench to --clients"
+    elif given.scenario == "stack" or given.pg_tde:
         advice = "give the bin directory of a PostgreSQL with pg_tde to --postgres"
     else:
         packages = " ".join(sorted({needed[program] for program in missing}))
@@ -47,5 +49,5 @@ def _of_postgres(given: argparse.Namespace) -> list[str]:
     return [f"cannot run {missing[0]}: {advice}"]
 
 
-def _runs(program: str) -> bool:
+def can_run(program: str) -> bool:
     return os.path.isfile(program) and os.access(program, os.X_OK)

@@ -197,6 +197,9 @@ class Mistakes(unittest.TestCase):
         for words in (["stack"], ["backup", "--pg-tde"]):
             self.assertRegex(self.refusal(*words, "--postgres", "/nowhere"), "with pg_tde to --postgres$")
 
+    def test_wrong_clients_are_not_blamed_on_the_server(self):
+        self.assertRegex(self.refusal("stack", "--clients", "/nowhere"), "cannot run /nowhere/.* to --clients$")
+
     def test_the_stack_needs_perconas_wrappers(self):
         os.remove(os.path.join(self.bin, "pg_tde_restore_encrypt"))
         self.assertRegex(self.refusal("stack"), "pg_tde_restore_encrypt: .*with pg_tde")
