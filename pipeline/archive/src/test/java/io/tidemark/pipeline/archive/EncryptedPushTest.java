@@ -361,9 +361,7 @@ final class EncryptedPushTest {
         assertThat(late).allMatch(one -> one instanceof Detour || one instanceof TidemarkException);
         ObjectName segment = ObjectNames.segment(server.system(), WalFixtures.name(ONE_KEY));
         for (MemoryStore each : stores) {
-            assertThat(Bytes.joined(bench.repository("read", each).objects().file(segment))
-                            .block())
-                    .isEqualTo(server.plain().get(ONE_KEY));
+            assertThat(read(each, segment)).isEqualTo(server.plain().get(ONE_KEY));
         }
     }
 
@@ -572,8 +570,12 @@ final class EncryptedPushTest {
     }
 
     private byte[] read(ObjectName object) {
-        byte[] file = Bytes.joined(bench.repository("a", store).objects().file(object))
-                .block();
+        return read(store, object);
+    }
+
+    private byte[] read(MemoryStore from, ObjectName object) {
+        byte[] file =
+                Bytes.joined(bench.repository("a", from).objects().file(object)).block();
         assertThat(file).isNotNull();
         return file;
     }
