@@ -72,7 +72,8 @@ final class Failover {
             Host first = left.get(0);
             List<Host> others = left.subList(1, left.size());
             if (first.breaker().nanosLeft() > 0) {
-                first.breaker().last().ifPresent(why -> failures.putIfAbsent(first, why));
+                // Another request may have tried the host since this one did.
+                first.breaker().last().ifPresent(why -> failures.put(first, why));
                 return among(others);
             }
             return asking.apply(first)

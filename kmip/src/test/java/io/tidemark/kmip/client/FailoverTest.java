@@ -2,7 +2,9 @@ package io.tidemark.kmip.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.util.concurrent.Ticker;
 import io.tidemark.kmip.KmipException;
+import io.tidemark.kmip.KmipException.Attempt;
 import io.tidemark.kmip.KmipException.KeyNotFound;
 import io.tidemark.kmip.KmipException.Kind;
 import io.tidemark.kmip.KmipException.TlsRefused;
@@ -19,12 +21,17 @@ import io.tidemark.kmip.testing.ServerTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
+@Tag("slow")
 final class FailoverTest {
     @TempDir
     private Path directory;
@@ -64,6 +71,28 @@ final class FailoverTest {
     }
 
     @Test
+    void aRequestThatHasWaitedForAHost_reportsItsNewestFailure() {
+        Ticker stopped = Ticker.newMockTicker();
+        Breaker breaker = new Breaker(stopped, new SplittableRandom(1));
+        Deadline deadline = Deadline.in(Duration.ofMinutes(1), stopped);
+        VirtualTimeScheduler timers = VirtualTimeScheduler.create();
+        Failover failover =
+                new Failover(List.of(new Host(Lab.host(lab.server), null, breaker, timers, () -> deadline)), timers);
+        Attempt attempt = new Attempt("Get", "kms");
+        KmipException whileItDied = new TlsRefused(attempt, TlsRefused.Check.CLIENT_SUSPECTED, "closed", "", null);
+        KmipException sinceThen = new KmipException.Unreachable(attempt, "connection refused", "", null);
+
+        StepVerifier.create(failover.ask(
+                        "Get",
+                        Repeating.HARMLESS,
+                        deadline,
+                        host -> Mono.error(new NoAnswer(whileItDied, NoAnswer.When.ON_A_NEW_CONNECTION))))
+                .then(() -> breaker.failed(sinceThen))
+                .then(() -> timers.advanceTimeBy(Duration.ofMinutes(1)))
+                .verifyErrorSatisfies(failure -> assertThat(failure).isSameAs(sinceThen));
+    }
+
+    @Test
     void aDeadHost_isSkipped_andTheHostThatAnsweredIsAskedFirstFromThenOn() {
         lab.hasKey(client);
         lab.server.kill();
@@ -79,7 +108,6 @@ final class FailoverTest {
     }
 
     @Test
-    @Tag("slow")
     void aSilentHost_isSkippedForReadOperations() {
         lab.hasKey(client);
         lab.kms.distort(Operation.GET, reply -> Reply.none());
@@ -120,7 +148,6 @@ final class FailoverTest {
     }
 
     @Test
-    @Tag("slow")
     void ifNoHostAnswers_theFailureHasTheReasonOfEach() {
         lab.server.shows(ServerTls.good().showing("server-expired.crt"));
         secondServer.stop();
