@@ -2,6 +2,7 @@ package io.tidemark.it.cluster;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.tde.keys.KeyRing;
+import io.tidemark.it.child.ProcessSearch;
 import io.tidemark.it.kmip.KmsServer;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.pipeline.extras.demo.Product;
@@ -199,7 +200,7 @@ public final class Cluster implements AutoCloseable {
     /** Returns a cluster of PostgreSQL 17 for which Java sees this many processors. Without a daemon, its calls run batches. */
     public static Cluster withProcessors(TestEnvironment environment, List<String> repositories, int processors) {
         Map<String, String> variables = new LinkedHashMap<>(environment.warmJava());
-        variables.put("TIDEMARK_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=" + processors);
+        variables.put("TIDEMARK_JAVA_OPTS", "-XX:ActiveProcessorCount=" + processors);
         variables.put("WARM_JAVA_BATCHES", "yes");
         return new Cluster(environment, 17, repositories, environment.product(), variables);
     }
@@ -212,9 +213,9 @@ public final class Cluster implements AutoCloseable {
         return withVariables(environment.realJava());
     }
 
-    /** Does the same, and leaves the choice of Java and of its options to the launcher. */
+    /** Does the same, and leaves the choice of Java to the launcher. */
     public Cluster withTheLaunchersOwnJava() {
-        return withVariables(Map.of("TIDEMARK_JAVA", "", "TIDEMARK_JAVA_OPTS", ""));
+        return withVariables(Map.of("TIDEMARK_JAVA", ""));
     }
 
     private Cluster withVariables(Map<String, String> variables) {
@@ -769,22 +770,9 @@ public final class Cluster implements AutoCloseable {
      * Kills this cluster's processes of Tidemark whose command line has all these words. Clients and launchers are included.
      */
     public long killProcesses(List<String> words) {
-        return ProcessHandle.allProcesses()
-                .filter(process -> isOurs(process, words))
-                .filter(ProcessHandle::destroyForcibly)
-                .count();
-    }
-
-    private boolean isOurs(ProcessHandle process, List<String> words) {
-        try {
-            // ProcessHandle.arguments() returns nothing if the command line is as long as a class path.
-            List<String> all = List.of(
-                    Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1)
-                            .split("\0"));
-            return all.contains(product.configuration().toString()) && all.containsAll(words);
-        } catch (IOException ended) {
-            return false;
-        }
+        List<String> all = new ArrayList<>(words);
+        all.add(product.configuration().toString());
+        return new ProcessSearch(all).kill();
     }
 
     /** Lets Tidemark reach the directory of a repository through a new SFTP server, which the caller closes. */

@@ -114,9 +114,6 @@ public final class WalReceiver implements AutoCloseable {
 
     /** Kills the receiver with {@code kill -9}, and returns what it has said. */
     public String kill() {
-        // A process has no command line while it starts another program, so the search could miss a receiver that has
-        // just started.
-        process.killNow();
         cluster.killProcesses(List.of("receive"));
         return outcome().said();
     }

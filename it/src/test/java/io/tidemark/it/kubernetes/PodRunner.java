@@ -166,7 +166,7 @@ final class PodRunner {
                     "env",
                     "-i",
                     "PATH=" + (withPostgres ? PG_BIN + ":/usr/bin:/bin" : "/opt/tidemark/bin:/bin"),
-                    "TIDEMARK_JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:MaxRAM="
+                    "TIDEMARK_JAVA_OPTS=-XX:MaxRAM="
                             + text(Chart.at(container, "resources.limits"), "memory")
                                     .replace("i", "")));
             all(container, "env").forEach(variable -> command.add(text(variable, "name") + "=" + value(variable)));

@@ -34,6 +34,12 @@ import org.jspecify.annotations.Nullable;
  * and the keys. {@link #close} stops the servers and removes the directory.
  */
 final class DemoCluster implements AutoCloseable {
+    /**
+     * Keeps Java's optimizing compiler off. Commands on small scratch clusters end before it pays off, and it takes half of
+     * their processor time.
+     */
+    private static final String BRIEFLY = "-XX:TieredStopAtLevel=1";
+
     /** The data directory of the cluster that comes back. */
     static final String RESTORED = "restored";
 
@@ -70,8 +76,9 @@ final class DemoCluster implements AutoCloseable {
     static DemoCluster set(Installation installation, Demo.Leftovers leftovers, Clock clock, SecureRandom random) {
         ScratchDirectory scratch = ScratchDirectory.create("tidemark-demo-");
         try {
-            // The variable keeps the demo's commands away from a daemon of the user's own.
+            // The second variable keeps the demo's commands away from a daemon of the user's own.
             Programs programs = Programs.in(scratch, clock)
+                    .with(Map.of("TIDEMARK_JAVA_OPTS", BRIEFLY))
                     .with(Map.of("TIDEMARK_KEYS__MEMORY", scratch.given("state").toString()));
             Product product = Product.forAccountOf(
                     installation, scratch, programs, scratch.root().resolve(DemoConfiguration.FILE));

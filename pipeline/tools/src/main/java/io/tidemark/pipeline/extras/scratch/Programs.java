@@ -27,12 +27,6 @@ public final class Programs {
     private static final String PATH = "/usr/local/bin:/usr/bin:/bin";
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(30);
 
-    /**
-     * Keeps Java's optimizing compiler off. Commands on small scratch clusters end before it pays off, and it takes half of
-     * their processor time.
-     */
-    private static final String BRIEFLY = "-XX:TieredStopAtLevel=1";
-
     private final Account account;
     private final Path outputs;
     private final Map<String, String> environment;
@@ -65,13 +59,12 @@ public final class Programs {
 
     /**
      * Returns an object that runs programs in a scratch directory. They get the same few variables for every caller: a PATH,
-     * {@link #BRIEFLY}, and the Java of this process. The latter is left out if the account cannot run it, for example because
+     * a language, and the Java of this process. The latter is left out if the account cannot run it, for example because
      * it is in a home directory.
      */
     public static Programs in(ScratchDirectory scratch, Clock clock) {
         Path outputs = scratch.readable("outputs");
-        Map<String, String> environment =
-                new HashMap<>(Map.of("PATH", PATH, "LANG", "C", "TIDEMARK_JAVA_OPTS", BRIEFLY));
+        Map<String, String> environment = new HashMap<>(Map.of("PATH", PATH, "LANG", "C"));
         Programs bare = new Programs(scratch.account(), outputs, environment, clock);
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         if (!bare.run(List.of("test", "-x", java), scratch.root(), PROBE_LIMIT).succeeded()) {
