@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.it.cluster.Effort;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -46,16 +47,18 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Generates 400 days of a cluster: 500 000 segments, 20 timelines, 3 systems, and a backup each night, of which one a month is a full one.
+ * Generates the past of a cluster: 20 timelines, 3 systems, and a backup each night, of which one a month is a full one. It has 40 days
+ * at effort 1, and 400 days with 500 000 segments at effort 100.
  * Segments and packs hold no real data. The index of the WAL lacks the last directory of each timeline.
  */
 final class AgedRepository {
     static final WalSegmentSize SIZE = WalSegmentSize.DEFAULT;
-    static final int SEGMENTS = 500_000;
     static final TimelineId LAST_TIMELINE = TimelineId.of(18);
 
     static final int SEGMENTS_A_DAY = 1250;
-    private static final int SEGMENTS_A_TIMELINE = 25_000;
+    static final int DAYS = 20 * Effort.scaled(2, 20);
+    static final int SEGMENTS = DAYS * SEGMENTS_A_DAY;
+    private static final int SEGMENTS_A_TIMELINE = SEGMENTS / 20;
 
     /** A reader of metadata fetches the last block of an object, which has 36 KiB on average. As in real segments, it is not the first block. */
     private static final int SEGMENT_BYTES = (64 + 36) << 10;

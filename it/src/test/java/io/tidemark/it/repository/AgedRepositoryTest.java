@@ -55,6 +55,9 @@ import reactor.core.publisher.Mono;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class AgedRepositoryTest implements Stores {
+    /** A listing takes one request for 1 000 segments. */
+    private static final int MOST_REQUESTS = 1000 + AgedRepository.SEGMENTS / 1000;
+
     private final TestEnvironment environment;
     private final Cluster cluster;
     private final List<String> settings = new ArrayList<>();
@@ -174,7 +177,7 @@ final class AgedRepositoryTest implements Stores {
     void backupWithExpiry_isCheap() {
         int segments = store.promised.size();
 
-        cheap("backup", "--set", "cluster.prod.retention.window=398d", "--set", "cluster.prod.retention.grace=0s");
+        cheap(nightly(2));
 
         assertThat(segments - store.promised.size()).isBetween(1250, 2600);
     }
@@ -203,15 +206,17 @@ final class AgedRepositoryTest implements Stores {
         all.check(() -> cheap("info", "--json"));
 
         all.check(() -> assertThat(cheap(plan)).contains("system " + production));
-        all.check(() -> cheap(nightly("397d")));
+        all.check(() -> cheap(nightly(3)));
 
         passDay();
         System.out.println("aged repository, with another day that is not indexed:");
-        all.check(() -> asking(AgedRepository.SEGMENTS_A_DAY, nightly("396d")));
+        all.check(() -> asking(AgedRepository.SEGMENTS_A_DAY, nightly(4)));
         all.assertAll();
     }
 
-    private static String[] nightly(String window) {
+    /** @param expiredDays how many of the oldest days are outside of the retention window */
+    private static String[] nightly(int expiredDays) {
+        String window = (AgedRepository.DAYS - expiredDays) + "d";
         return new String[] {
             "backup", "--set", "cluster.prod.retention.window=" + window, "--set", "cluster.prod.retention.grace=0s"
         };
@@ -288,7 +293,7 @@ final class AgedRepositoryTest implements Stores {
         InProcessCommand.Answer answer = run(words);
         CountingStore.Cost cost = store.taken();
         System.out.println("aged repository, " + words[0] + ": " + cost);
-        assertThat(cost.requests()).as("%s", cost).isLessThanOrEqualTo(1500 + 2L * segments);
+        assertThat(cost.requests()).as("%s", cost).isLessThanOrEqualTo(MOST_REQUESTS + 2L * segments);
         assertThat(cost.bytes()).as("%s", cost).isLessThanOrEqualTo(20_000_000 + 38_000L * segments);
         return answer.succeeded().said();
     }
