@@ -78,6 +78,10 @@
     <quick-tests>false</quick-tests>
     <class-data.skip>${quick-tests}</class-data.skip>
     <unit.skip>false</unit.skip>
+    <!-- Unit tests see this directory in place of the host's configuration and the user's home; see host.HostFiles. -->
+    <unit.host>${project.build.directory}/host</unit.host>
+    <surefire.excludedEnvironmentVariables>TIDEMARK_CONFIG,PGHOST,PGHOSTADDR,PGPORT,PGUSER,PGDATABASE,PGSERVICE,PGSSLMODE,AWS_PROFILE,AWS_ENDPOINT_URL,http_proxy,https_proxy,HTTP_PROXY,HTTPS_PROXY,JAVA_TOOL_OPTIONS</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>TIDEMARK_CONFIG,AWS_PROFILE,AWS_ENDPOINT_URL</failsafe.excludedEnvironmentVariables>
     <!-- Modules are built side by side (.mvn/maven.config). Those that all others wait for use two processes. -->
     <unit.forks>1</unit.forks>
     <!-- Only the optimizing compiler uses the processor's AES and SHA, but most other code of a test ends before it pays off. -->
@@ -96,11 +100,8 @@
     <!-- NullAway's JSpecify mode crashes Debian's javac 17.0.15; the profile for newer JDKs turns it on. -->
     <nullaway.jspecify>false</nullaway.jspecify>
     <javac.lint>-Xlint:all,-processing,-serial,-classfile,-try</javac.lint>
-    <javac.werror>-Werror</javac.werror>
     <errorprone.main>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepDisableAllWarnings ${errorprone.checks} -Xep:BooleanParameter:ERROR -Xep:SystemOut:ERROR -Xep:SystemExitOutsideMain:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</errorprone.main>
-    <!-- .ci/run adds the tests for its second JDK, which checks nothing in them that the first one has not. -->
-    <errorprone.without>target/generated</errorprone.without>
-    <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/(${errorprone.without}).* -XepDisableAllWarnings ${errorprone.checks} -Xep:NullAway:OFF -Xep:InterruptedExceptionSwallowed:OFF</errorprone.test>
+    <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepDisableAllWarnings ${errorprone.checks} -Xep:NullAway:OFF -Xep:InterruptedExceptionSwallowed:OFF</errorprone.test>
     <!-- One line: javac takes the plugin and all its options as one argument. Reasons: docs/decisions/0003-checks.md -->
     <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:CheckReturnValue:Packages=reactor.core.publisher -Xep:CheckReturnValue:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MutablePublicArray:ERROR -Xep:Immutable:ERROR -Xep:ImmutableEnumChecker:ERROR -Xep:NonFinalStaticField:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:PatternMatchingInstanceof:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NarrowCalculation:ERROR -Xep:BoxedPrimitiveEquality:ERROR -Xep:TimeUnitMismatch:ERROR -Xep:DurationToLongTimeUnit:ERROR -Xep:PreferJavaTimeOverload:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:InsecureCryptoUsage:ERROR -Xep:RestrictedApi:ERROR -Xep:ByteBufferBackingArray:ERROR -Xep:MustBeClosedChecker:ERROR -Xep:StreamResourceLeak:ERROR -Xep:InterruptedExceptionSwallowed:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:UnusedException:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingOverride:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:MultiVariableDeclaration:ERROR</errorprone.checks>
 
@@ -660,178 +661,37 @@
           <artifactId>jacoco-maven-plugin</artifactId>
           <version>0.8.15</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-enforcer-plugin</artifactId>
+          <version>3.7.0</version>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir.version}</version>
+              </palantirJavaFormat>
+            </java>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
-        <executions>
-          <execution>
-            <id>rules</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <dependencyConvergence/>
-                <requireUpperBoundDeps/>
-                <banDuplicatePomDependencyVersions/>
-                <bannedDependencies>
-                  <excludes>
-                    <exclude>org.projectlombok</exclude>
-                    <exclude>com.google.inject</exclude>
-                    <exclude>org.springframework</exclude>
-                    <exclude>org.mockito</exclude>
-                    <exclude>commons-logging</exclude>
-                    <exclude>org.lz4</exclude>
-                    <exclude>software.amazon.awssdk:apache5-client</exclude>
-                    <exclude>io.projectreactor.netty</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <palantirJavaFormat>
-              <version>${palantir.version}</version>
-            </palantirJavaFormat>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
           <compilerArgs>
-            <arg>${javac.lint}</arg>
-            <arg>${javac.werror}</arg>
-            <arg>-XDcompilePolicy=simple</arg>
             <!-- as the JDK's own base module: texts are joined without classes made while a segment waits -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>${errorprone.main}</arg>
           </compilerArgs>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>${javac.lint}</arg>
-                <arg>${javac.werror}</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>${errorprone.test}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-        <version>3.10</version>
-        <configuration>
-          <failOnUnsupportedJava>false</failOnUnsupportedJava>
-          <ignoreSignaturesOfMissingClasses>true</ignoreSignaturesOfMissingClasses>
-          <suppressAnnotations>
-            <suppressAnnotation>**.SuppressForbidden</suppressAnnotation>
-          </suppressAnnotations>
-        </configuration>
-        <executions>
-          <execution>
-            <id>everywhere</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <bundledSignatures>
-                <bundledSignature>jdk-unsafe</bundledSignature>
-                <bundledSignature>jdk-deprecated</bundledSignature>
-                <bundledSignature>jdk-non-portable</bundledSignature>
-                <bundledSignature>jdk-system-out</bundledSignature>
-                <bundledSignature>jdk-reflection</bundledSignature>
-              </bundledSignatures>
-              <signaturesFiles>
-                <signaturesFile>${maven.multiModuleProjectDirectory}/.mvn/forbidden-everywhere.txt</signaturesFile>
-              </signaturesFiles>
-              <excludes>
-                <exclude>io/tidemark/sinks/InTurn.class</exclude>
-                <exclude>io/tidemark/sinks/SideBySide.class</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>outside-wiring</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <signaturesFiles>
-                <signaturesFile>${maven.multiModuleProjectDirectory}/.mvn/forbidden-outside-wiring.txt</signaturesFile>
-              </signaturesFiles>
-              <excludes>
-                <exclude>**/pipeline/Wiring*.class</exclude>
-                <exclude>**/pipeline/control/Await*.class</exclude>
-                <exclude>**/pipeline/engine/Engine*.class</exclude>
-                <exclude>**/pipeline/engine/FileThreads*.class</exclude>
-                <exclude>**/pipeline/Main*.class</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>outside-crypto</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <signaturesFiles>
-                <signaturesFile>${maven.multiModuleProjectDirectory}/.mvn/forbidden-outside-crypto.txt</signaturesFile>
-              </signaturesFiles>
-              <excludes>
-                <exclude>io/tidemark/crypto/**</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -848,7 +708,15 @@
           <systemPropertyVariables>
             <tidemark.root>${maven.multiModuleProjectDirectory}</tidemark.root>
             <java.awt.headless>true</java.awt.headless>
+            <tidemark.host-root>${unit.host}</tidemark.host-root>
+            <user.home>${unit.host}/home</user.home>
           </systemPropertyVariables>
+          <environmentVariables>
+            <HOME>${unit.host}/home</HOME>
+            <XDG_STATE_HOME>${unit.host}/home/.local/state</XDG_STATE_HOME>
+            <PGSYSCONFDIR>${unit.host}/etc/postgresql-common</PGSYSCONFDIR>
+            <PG_CLUSTER_CONF_ROOT>${unit.host}/etc/postgresql</PG_CLUSTER_CONF_ROOT>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>
@@ -868,18 +736,169 @@
       </properties>
     </profile>
     <profile>
-      <!-- Iterating: no formatter, no Error Prone, no API checks, no class-data archives. The build without it is the one that counts. -->
-      <id>fast</id>
-      <properties>
-        <errorprone.main>-parameters</errorprone.main>
-        <errorprone.test>-parameters</errorprone.test>
-        <javac.lint>-Xlint:none</javac.lint>
-        <javac.werror>-parameters</javac.werror>
-        <spotless.check.skip>true</spotless.check.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <class-data.skip>true</class-data.skip>
-      </properties>
+      <!-- The format, the linters and the null checks. .ci/checks runs them on all files. -->
+      <id>checks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <dependencyConvergence/>
+                    <requireUpperBoundDeps/>
+                    <banDuplicatePomDependencyVersions/>
+                    <bannedDependencies>
+                      <excludes>
+                        <exclude>org.projectlombok</exclude>
+                        <exclude>com.google.inject</exclude>
+                        <exclude>org.springframework</exclude>
+                        <exclude>org.mockito</exclude>
+                        <exclude>commons-logging</exclude>
+                        <exclude>org.lz4</exclude>
+                        <exclude>software.amazon.awssdk:apache5-client</exclude>
+                        <exclude>io.projectreactor.netty</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.children="append">
+                <arg>${javac.lint}</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>${errorprone.main}</arg>
+              </compilerArgs>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>${javac.lint}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>${errorprone.test}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+            <version>3.10</version>
+            <configuration>
+              <failOnUnsupportedJava>false</failOnUnsupportedJava>
+              <ignoreSignaturesOfMissingClasses>true</ignoreSignaturesOfMissingClasses>
+              <suppressAnnotations>
+                <suppressAnnotation>**.SuppressForbidden</suppressAnnotation>
+              </suppressAnnotations>
+            </configuration>
+            <executions>
+              <execution>
+                <id>everywhere</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <bundledSignatures>
+                    <bundledSignature>jdk-unsafe</bundledSignature>
+                    <bundledSignature>jdk-deprecated</bundledSignature>
+                    <bundledSignature>jdk-non-portable</bundledSignature>
+                    <bundledSignature>jdk-system-out</bundledSignature>
+                    <bundledSignature>jdk-reflection</bundledSignature>
+                  </bundledSignatures>
+                  <signaturesFiles>
+                    <signaturesFile>${maven.multiModuleProjectDirectory}/.mvn/forbidden-everywhere.txt</signaturesFile>
+                  </signaturesFiles>
+                  <excludes>
+                    <exclude>io/tidemark/sinks/InTurn.class</exclude>
+                    <exclude>io/tidemark/sinks/SideBySide.class</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>outside-wiring</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>
+                    <signaturesFile>${maven.multiModuleProjectDirectory}/.mvn/forbidden-outside-wiring.txt</signaturesFile>
+                  </signaturesFiles>
+                  <excludes>
+                    <exclude>**/pipeline/Wiring*.class</exclude>
+                    <exclude>**/pipeline/control/Await*.class</exclude>
+                    <exclude>**/pipeline/engine/Engine*.class</exclude>
+                    <exclude>**/pipeline/engine/FileThreads*.class</exclude>
+                    <exclude>**/pipeline/Main*.class</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>outside-crypto</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>
+                    <signaturesFile>${maven.multiModuleProjectDirectory}/.mvn/forbidden-outside-crypto.txt</signaturesFile>
+                  </signaturesFiles>
+                  <excludes>
+                    <exclude>io/tidemark/crypto/**</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- mvn -Pfull verify: also the unit tests with the tag "slow", and all scenarios -->
@@ -891,12 +910,9 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs more tests on a tree that "mvn verify" has built and checked. It compiles nothing, so it does not see later edits. -->
+      <!-- Runs more tests on a tree that "mvn verify" has built. It compiles nothing, so it does not see later edits. -->
       <id>built</id>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <enforcer.skip>true</enforcer.skip>
         <class-data.skip>true</class-data.skip>
       </properties>
       <build>
@@ -926,21 +942,13 @@
       </properties>
     </profile>
     <profile>
-      <!-- With "fast", this is how "tidemark demo" builds a fresh clone. It compiles no test. -->
+      <!-- This is how "tidemark demo" builds a fresh clone. It compiles no test. -->
       <id>demo</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-          </plugin>
           <plugin>
             <!-- The modules depend on each other's test jars, so these must exist, even if they are empty. -->
             <groupId>org.apache.maven.plugins</groupId>
@@ -1018,7 +1026,6 @@
                   <goal>enforce</goal>
                 </goals>
                 <configuration>
-                  <skip>false</skip>
                   <rules>
                     <requireOS>
                       <name>linux</name>

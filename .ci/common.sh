@@ -5,6 +5,52 @@
 cache=~/.cache/tidemark-tests
 [ "$(id -u)" != 0 ] || cache=/var/cache/tidemark-tests
 
+# Installs the programs that some tests need besides a JDK and Maven. Without them, those tests would be skipped.
+install_programs() {
+    if ! command -v micromamba >/dev/null 2>&1; then
+        echo "ci: FAILED: micromamba is not on the PATH. Install it: it fetches MinIO, Vault, etcd, Helm and pg_upgrade for the scenarios"
+        exit 1
+    fi
+
+    local tool missing=()
+    for tool in strace zstd setpriv shellcheck dash; do command -v "$tool" >/dev/null 2>&1 || missing+=("${tool/setpriv/util-linux}"); done
+    # This package has the program without its service.
+    command -v tinyproxy >/dev/null 2>&1 || missing+=(tinyproxy-bin)
+    [ -x /usr/sbin/sshd ] || missing+=(openssh-server)
+    command -v objcopy >/dev/null 2>&1 || missing+=(binutils)
+    command -v pg_createcluster >/dev/null 2>&1 || missing+=(postgresql)
+    /usr/bin/python3 -c 'import cryptography' 2>/dev/null || missing+=(python3 python3-cryptography)
+    /usr/bin/python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
+    if [ "$(id -u)" = 0 ] && [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null 2>&1; then
+        echo "ci: installing ${missing[*]}"
+        { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"; } >/tmp/tidemark-ci-apt.log 2>&1 ||
+            { echo "ci: could not install ${missing[*]}"; tail -5 /tmp/tidemark-ci-apt.log; }
+    fi
+    # AlertRulesTest and PoolerTest unpack programs from Debian's packages, for which apt needs its lists.
+    if [ "$(id -u)" = 0 ] && ! { command -v promtool && command -v pgbouncer; } >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1; then
+        apt-get update -q >>/tmp/tidemark-ci-apt.log 2>&1 || echo "ci: could not update the lists of apt"
+    fi
+}
+
+# step NAME COMMAND...: runs a command, and notes its time and its result for "finish".
+summary='' failed=''
+step() {
+    local name=$1 started=$SECONDS result=passed
+    shift
+    echo "ci: $name"
+    "$@" || result=FAILED failed=yes
+    summary+=$(printf 'ci: %-36s %5d s  %s' "$name" $((SECONDS - started)) $result)$'\n'
+    [ $result = passed ]
+}
+
+# Prints the steps, and ends the script.
+finish() {
+    printf '\n%sci: %-36s %5d s\n' "$summary" "in all, on $(nproc) processors" $SECONDS
+    [ -n "$failed" ] || { echo 'ci: passed' && exit 0; }
+    echo 'ci: FAILED'
+    exit 1
+}
+
 # python_tools PACKAGE==VERSION...: sets "tools" to a virtual environment with these packages.
 python_tools() {
     tools=$cache/$(printf %s "$* $(/usr/bin/python3 --version)" | tr -cs 'A-Za-z0-9.' -)
@@ -29,14 +75,25 @@ make_scratch() {
 # Returns the text of the first element of this name in pom.xml.
 of_pom() { sed -n "s,.*<$1>\(.*\)</$1>.*,\1,p" pom.xml | head -1; }
 
-# test_archive OPTION...: makes the tar archive of the built tree, unpacks it in "scratch", and lets Maven run the scenarios on it.
+# Makes the tar archive of the built tree, and unpacks it in "scratch".
 # It is unpacked where it was made. At another path, its class data do not fit the longer class path of WarmJava.
-test_archive() {
-    local version
-    version=$(of_pom version)
+make_archive() {
+    installation=$scratch/tidemark-$(of_pom version)
     deploy/bin/tidemark-class-data &&
-        deploy/packages/archive "$scratch" "$version" "$(of_pom project.build.outputTimestamp)" &&
-        rm -rf "${scratch:?}/tidemark-$version" && tar -xpzf "$scratch"/release/*.tar.gz -C "$scratch" &&
-        mvn -B -ntp -Pfull,built verify -Dtidemark.installation="$scratch/tidemark-$version" \
-            -Dscenarios.argLine=-Djava.io.tmpdir="$scratch" "$@"
+        deploy/packages/archive "$scratch" "$(of_pom version)" "$(of_pom project.build.outputTimestamp)" &&
+        rm -rf "$installation" && tar -xpzf "$scratch"/release/*.tar.gz -C "$scratch"
+}
+
+# test_archive FILE OPTION...: lets Maven run the tests of a list. The scenarios among them use that archive.
+test_archive() {
+    mvn -B -ntp -Pfull,built verify -Dtidemark.installation="$installation" -Dscenarios.argLine=-Djava.io.tmpdir="$scratch" \
+        -Dscenarios="$1" -Dsurefire.includesFile="$1" "${@:2}"
+}
+
+remove_reports() { find . -path '*/target/*-reports' -prune -exec rm -r {} +; }
+
+# test_tier FILE OPTION...: does the same, and fails unless each entry of the list has run.
+test_tier() {
+    remove_reports
+    test_archive "$@" && python3 .ci/reports.py tier "$1"
 }

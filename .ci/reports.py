@@ -1,7 +1,9 @@
-"""Reads Maven's test reports in the working directory, and fails if tests were left out.
+"""Knows which tests belong to which area, and fails if Maven's reports in the working directory show that tests were left out.
 
-reports.py         after .ci/run: each test class has run, or it/tiers says where it runs
-reports.py TIER    after .ci/pg_tde: each scenario of this file has run, and none was skipped
+reports.py lists          each test class has an area, and it/tiers names only classes that exist
+reports.py select AREA…   prints the classes of these areas, for Maven
+reports.py areas AREA…    each of these classes has run, or it/tiers says where it runs
+reports.py tier FILE      each test of this file has run, and none was skipped
 """
 
 import os
@@ -12,7 +14,11 @@ from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
 
-# If root runs .ci/run, no test may be skipped for one of these.
+AREAS = "it/tiers/areas.txt"
+ELSEWHERE = "it/tiers/elsewhere.txt"
+LIVE = "it/tiers/pg_tde.txt"
+
+# If root runs .ci/full, no test may be skipped for one of these.
 PROVIDED = re.compile(
     r"needs: (tinyproxy|sshd|strace|python3|cryptography|pykmip|patroni|promtool|zstd|shellcheck|dash|pg_createcluster|mount|setpriv|root"
     r"|-Dtidemark.installation)|micromamba"
@@ -41,16 +47,16 @@ def message(element: ElementTree.Element | None) -> str:
     return text.strip().partition("\n")[0] or "without a reason"
 
 
-def read(pattern: str) -> list[Result]:
-    """Nested classes count for their outer class. Maven appends the suffix of a report to the name, in parentheses."""
+def read() -> list[Result]:
+    """Nested classes count for their outer class."""
     return [
         Result(
-            re.split(r"[$(]", case.get("classname", ""))[0],
+            case.get("classname", "").partition("$")[0],
             re.split(r"\W", case.get("name", ""))[0],
             message(case.find("skipped")),
             message(case.find("flakyFailure")) or message(case.find("flakyError")),
         )
-        for report in Path().glob(pattern)
+        for report in Path().glob("**/target/*-reports/TEST-*.xml")
         for case in ElementTree.parse(report).iter("testcase")
     ]
 
@@ -82,18 +88,40 @@ def test_classes() -> set[str]:
     return found
 
 
-def forgotten(results: list[Result]) -> list[str]:
-    live = tier("it/tiers/pg_tde.txt")
-    reasons = {name: reason for name, _, reason in (line.partition(": ") for line in entries("it/tiers/elsewhere.txt"))}
-    classes = test_classes()
-    listed = set(reasons) | {name for name, _ in live}
+def table(file: str) -> dict[str, str]:
+    return {name: text for name, _, text in (line.partition(": ") for line in entries(file))}
+
+
+def areas() -> dict[str, str]:
+    """Returns the area of each test class: that of the nearest package above it. The text is empty if there is none."""
+    packages = {f"io.tidemark.{package}.": area for area, line in table(AREAS).items() for package in line.split()}
+    return {name: packages.get(max(filter(name.startswith, packages), key=len, default=""), "") for name in test_classes()}
+
+
+def classes_of(wanted: list[str]) -> set[str]:
+    return {name for name, area in areas().items() if area in wanted}
+
+
+def excused() -> set[str]:
+    return set(table(ELSEWHERE)) | {name for name, _ in tier(LIVE)}
+
+
+def faults_of_lists() -> list[str]:
+    classes = areas()
+    return (
+        [f"{name} belongs to no area: add its package to {AREAS}" for name, area in classes.items() if not area]
+        + [f"it/tiers names {name}, which is not a test class" for name in excused() - set(map(simple, classes))]
+        + [f"{ELSEWHERE} gives no reason for {name}" for name, reason in table(ELSEWHERE).items() if not reason]
+    )
+
+
+def forgotten(results: list[Result], classes: set[str]) -> list[str]:
+    live = tier(LIVE)
     not_run = classes - {result.test_class for result in results if not result.skipped}
-    faults = [f"no tier runs {name}: run it, or give the reason in it/tiers/elsewhere.txt" for name in not_run if simple(name) not in listed]
-    faults += [f"it/tiers names {name}, which is not a test class" for name in listed - set(map(simple, classes))]
-    faults += [f"it/tiers/elsewhere.txt gives no reason for {name}" for name, reason in reasons.items() if not reason]
+    faults = [f"{name} has not run: run it, or give the reason in {ELSEWHERE}" for name in not_run if simple(name) not in excused()]
     for result in results:
         if "-Dtidemark.pg_tde" in result.skipped and not names(result) & live:
-            faults.append(f"{result.test_class}#{result.method} needs pg_tde: add it to it/tiers/pg_tde.txt")
+            faults.append(f"{result.test_class}#{result.method} needs pg_tde: add it to {LIVE}")
         if os.geteuid() == 0 and PROVIDED.search(result.skipped):
             faults.append(f"{result.test_class} was skipped for something that this run must have: {result.skipped}")
     return faults
@@ -117,12 +145,20 @@ def show(results: list[Result]) -> None:
 
 
 def main(arguments: list[str]) -> int:
-    if arguments:
-        faults = left_out(read("it/target/failsafe-reports/TEST-*.xml"), tier(arguments[0]))
-    else:
-        results = read("**/target/*-reports/TEST-*.xml")
-        show(results)
-        faults = forgotten(results)
+    faults = []
+    match arguments:
+        case ["lists"]:
+            faults = faults_of_lists()
+        case ["select", *wanted]:
+            print("\n".join(name.replace(".", "/") + ".java" for name in sorted(classes_of(wanted))))
+        case ["areas", *wanted]:
+            results = read()
+            show(results)
+            faults = forgotten(results, classes_of(wanted))
+        case ["tier", file]:
+            faults = left_out(read(), tier(file))
+        case _:
+            sys.exit(__doc__)
     for fault in sorted(set(faults)):
         print(f"ci: FAILED: {fault}")
     return 1 if faults else 0

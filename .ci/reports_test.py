@@ -13,16 +13,17 @@ ELSEWHERE = "it/tiers/elsewhere.txt"
 class ReportsTest(unittest.TestCase):
     def setUp(self) -> None:
         self.tree = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.write("it/tiers/areas.txt", "first: a\nsecond: a.below")
         self.write(LIVE, "")
         self.write(ELSEWHERE, "")
-        self.write("it/src/test/java/a/OneTest.java", "final class OneTest {\n    @Test\n}")
+        self.write("it/src/test/java/io/tidemark/a/OneTest.java", "final class OneTest {\n    @Test\n}")
         self.report("")
 
     def write(self, name: str, text: str) -> None:
         (self.tree / name).parent.mkdir(parents=True, exist_ok=True)
         (self.tree / name).write_text(text)
 
-    def report(self, outcome: str, name: str = "a.OneTest") -> None:
+    def report(self, outcome: str, name: str = "io.tidemark.a.OneTest") -> None:
         case = f'<testcase classname="{name}" name="works(Path)[1]">{outcome}</testcase>'
         self.write("it/target/failsafe-reports/TEST-a.OneTest.xml", f"<testsuite>{case}</testsuite>")
 
@@ -34,33 +35,41 @@ class ReportsTest(unittest.TestCase):
         return faults
 
     def test_class_with_a_name_that_maven_ignores_fails(self) -> None:
-        self.assertEqual(self.faults(), "")
-        self.write("it/src/test/java/a/Other.java", "final class Other {\n    @Test\n}")
-        self.assertIn("no tier runs a.Other", self.faults())
+        self.assertEqual(self.faults("areas", "first"), "")
+        self.write("it/src/test/java/io/tidemark/a/Other.java", "final class Other {\n    @Test\n}")
+        self.assertIn("a.Other has not run", self.faults("areas", "first"))
 
-    def test_nested_class_and_suffix_count_for_the_class(self) -> None:
-        for name in ("a.OneTest(slow)", "a.OneTest$Inner(slow)"):
-            self.report("", name)
-            self.assertEqual(self.faults(), "")
+    def test_nested_class_counts_for_the_class(self) -> None:
+        self.report("", "io.tidemark.a.OneTest$Inner")
+        self.assertEqual(self.faults("areas", "first"), "")
+
+    def test_class_belongs_to_the_area_of_its_nearest_package(self) -> None:
+        self.write("it/src/test/java/io/tidemark/a/below/deep/TwoTest.java", "@Test")
+        self.assertEqual(self.faults("lists") + self.faults("areas", "first"), "")
+        self.assertIn("TwoTest has not run", self.faults("areas", "second"))
+
+    def test_class_in_a_new_package_needs_an_area(self) -> None:
+        self.write("it/src/test/java/io/tidemark/another/TwoTest.java", "@Test")
+        self.assertIn("TwoTest belongs to no area", self.faults("lists"))
 
     def test_skipped_class_needs_a_reason(self) -> None:
         self.report('<skipped message="too long"/>')
-        self.assertIn("no tier runs a.OneTest", self.faults())
+        self.assertIn("a.OneTest has not run", self.faults("areas", "first"))
         self.write(ELSEWHERE, "OneTest\nGoneTest: it takes a day")
-        self.assertRegex(self.faults(), "(?s)names GoneTest.*no reason for OneTest")
+        self.assertRegex(self.faults("lists"), "(?s)names GoneTest.*no reason for OneTest")
         self.write(ELSEWHERE, "OneTest: it takes an hour")
-        self.assertEqual(self.faults(), "")
+        self.assertEqual(self.faults("areas", "first"), "")
 
     def test_test_that_needs_pg_tde_must_be_in_that_tier_and_run_there(self) -> None:
         self.report("<skipped>a.Aborted: needs -Dtidemark.pg_tde</skipped>")
         self.write(LIVE, "**/OneTest#other")
-        self.assertIn("add it to", self.faults())
-        self.assertIn("OneTest#other has not run", self.faults(LIVE))
+        self.assertIn("add it to", self.faults("areas", "first"))
+        self.assertIn("OneTest#other has not run", self.faults("tier", LIVE))
         self.write(LIVE, "**/OneTest#works")
-        self.assertEqual(self.faults(), "")
-        self.assertIn("was skipped", self.faults(LIVE))
+        self.assertEqual(self.faults("areas", "first"), "")
+        self.assertIn("was skipped", self.faults("tier", LIVE))
         self.report("")
-        self.assertEqual(self.faults(LIVE), "")
+        self.assertEqual(self.faults("tier", LIVE), "")
 
 
 if __name__ == "__main__":

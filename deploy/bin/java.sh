@@ -3,7 +3,7 @@
 # Builds what the demo runs, and nothing else: no tests and no checks.
 build_for_demo() {
     cd "$bin/../.." || return
-    mvn -B -Pfast,demo -pl deploy -am package </dev/null 2>&1 && echo 'tidemark: built'
+    mvn -B -Pdemo -pl deploy -am package </dev/null 2>&1 && echo 'tidemark: built'
 }
 # Turns Maven's output into a line for each module and for every 50 downloads, and passes on its errors. Fails unless the build has succeeded.
 show_progress() {

@@ -9,6 +9,9 @@
   </parent>
   <artifactId>maintenance</artifactId>
   <name>Tidemark: checks, questions and upkeep of repositories</name>
+  <properties>
+    <unit.forks>2</unit.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>

@@ -8,12 +8,12 @@ import io.tidemark.kmip.testing.ServerTls;
 import java.nio.file.Path;
 
 /** The scripted key server of the module {@code kmip}, which imitates a real one. */
-final class ImitatedKms implements KmsServer {
+public final class ImitatedKms implements KmsServer {
     private final ServerBehaviour behaviour;
     private final Pki pki;
     private final ScriptedKmipServer server;
 
-    ImitatedKms(Path directory, Dialect dialect, ServerBehaviour behaviour) {
+    public ImitatedKms(Path directory, Dialect dialect, ServerBehaviour behaviour) {
         this.behaviour = behaviour;
         pki = Pki.in(directory);
         server = ScriptedKmipServer.start(pki, ServerTls.good(), new ScriptedKms(dialect));

@@ -162,7 +162,7 @@ final class BuildScriptsTest {
 
         shell(
                 "cd " + DEPLOY
-                        + " && shellcheck build/* bin/tidemark-waldump && (cd .. && shellcheck -x .ci/run .ci/pg_tde .ci/python .ci/manual .ci/common.sh) && cd packages"
+                        + " && shellcheck build/* bin/tidemark-waldump && cd packages"
                         + " && shellcheck -x -a archive stage image needs manual finish versions rpm/build debian/p* src/test/sh/*");
     }
 

@@ -65,6 +65,7 @@ final class DrawnUndoTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void script_leavesOnlyTheIndependentWork_orNamesTheConflicts(long seed) throws SQLException {
+        System.out.println("seed " + seed);
         Random random = new Random(new SplittableRandom(seed).nextLong());
         DrawnShop shop = new DrawnShop(random);
         DrawnClients clients = new DrawnClients(random);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class ExamineTest {
     @TempDir
     private Path directory;
@@ -60,7 +61,6 @@ final class ExamineTest {
     }
 
     @Test
-    @Tag("slow")
     void anyHost_canBeExamined_andFailsWithoutASecondTry() {
         KmipClient client = lab.client();
         KmipHost host = Lab.host(lab.server);
@@ -78,7 +78,6 @@ final class ExamineTest {
     }
 
     @Test
-    @Tag("slow")
     void anExamination_whoseLookupOfTheNameHangs_endsInTime() {
         lab.hasKey(lab.client()); // The first connection is slow, because classes are loaded.
         KmipClient client = lab.client(settings -> settings.withDeadline(Duration.ofSeconds(4)));

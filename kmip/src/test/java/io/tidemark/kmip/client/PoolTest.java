@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+@Tag("slow")
 final class PoolTest {
     @TempDir
     private Path directory;
@@ -51,7 +52,6 @@ final class PoolTest {
 
     @ParameterizedTest
     @CsvSource({"1, 8", "1, 1", "4, 8"})
-    @Tag("slow")
     void eachOfManyRequests_getsItsOwnAnswer(int connections, int depth) {
         KmipClient client = lab.client(Lab.pool(connections, depth));
         List<UniqueIdentifier> keys = new ArrayList<>();
@@ -131,7 +131,6 @@ final class PoolTest {
     }
 
     @Test
-    @Tag("slow")
     void moreRequestsThanMayWait_failAtOnce() {
         KmipClient client = lab.client(Lab.pool(1, 1));
         lab.hasKey(client);
@@ -208,7 +207,6 @@ final class PoolTest {
     }
 
     @Test
-    @Tag("slow")
     void aHundredClients_startNoThreads() {
         lab.hasKey(lab.client());
         int before = Thread.activeCount();

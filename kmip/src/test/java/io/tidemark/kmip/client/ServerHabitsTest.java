@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The most important habits of real servers ({@code docs/internals/kmip-servers.md}), tested over TLS. */
+@Tag("slow")
 final class ServerHabitsTest {
     @TempDir
     private Path directory;
@@ -180,7 +181,6 @@ final class ServerHabitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    @Tag("slow")
     void withoutACertificate_aServerThatClosesInSilence_isSuspectedToWantOne(String version) {
         lab = new Lab(
                 directory,
@@ -195,7 +195,6 @@ final class ServerHabitsTest {
     }
 
     @Test
-    @Tag("slow")
     void cipherSuitesOfPyKmipWithRsa_workIfTheyAreNamed() {
         String cipher = "TLS_RSA_WITH_AES_128_CBC_SHA256";
         assumeThat(Security.getProperty("jdk.tls.disabledAlgorithms"))

@@ -20,10 +20,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the scripted server and its faults with a client of the JDK. */
+@Tag("slow")
 final class ScriptedKmipServerTest {
     /** A request and an answer for Get. Their item identifiers are 1122334455667788. */
     private static final byte[] GET = hex("4200780100000028" + "42000f0100000020" + "42005c05000000040000000a00000000"

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests why we refuse a server's certificate, in TLS 1.2 and 1.3, and what the message says. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class ServerChecksTest {
     private static final Answerer ANSWERS = Answerer.always(Caller.ANSWER);
 
@@ -121,7 +122,6 @@ final class ServerChecksTest {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("badCertificates")
-    @Tag("slow")
     void aBadCertificateOfTheServer_isRefusedWithAnExplanation(String version, String file, Check check, String words)
             throws Exception {
         Caller.Outcome outcome = call(

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code restore --create-principal-key} on a recorded cluster whose principal keys are lost. */
+@Tag("slow")
 final class CreatedPrincipalKeyTest {
     private static final int RECORD = 292;
 
@@ -179,7 +180,6 @@ final class CreatedPrincipalKeyTest {
     }
 
     @Test
-    @Tag("slow")
     void kmipServer_getsOneKey_despiteAnOutageAndALostAnswer() throws IOException {
         backUpAndLoseTheKeys();
         Pki pki = Pki.in(Files.createDirectory(directory.resolve("pki")));

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,7 @@ final class MainTest {
     }
 
     private Process start(List<String> options, Map<String, String> environment, String... args) throws IOException {
-        List<String> command = new ArrayList<>(List.of(JAVA.toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        List<String> command = ProgramUnderTest.java();
         command.addAll(options);
         command.add("io.tidemark.pipeline.Main");
         command.addAll(List.of(args));

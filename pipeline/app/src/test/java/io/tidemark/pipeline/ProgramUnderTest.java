@@ -10,6 +10,7 @@ import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.host.HostFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -97,9 +98,9 @@ record ProgramUnderTest(Path directory, Map<String, String> environment) {
 
     Ended runInOwnProcess(Path workingDirectory, List<String> settings, String... words)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(JAVA.toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        List<String> command = java();
         command.add("-D" + LAUNCHER + "=" + directory.resolve("bin/tidemark"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.tidemark.pipeline.Main"));
+        command.add("io.tidemark.pipeline.Main");
         command.addAll(arguments(settings, words));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
@@ -112,6 +113,14 @@ record ProgramUnderTest(Path directory, Map<String, String> environment) {
                 .start();
         assertThat(process.waitFor(120, TimeUnit.SECONDS)).as("has ended").isTrue();
         return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
+    }
+
+    /** Returns the first words of a command that starts Java. It sees no more of the host than this process does. */
+    static List<String> java() {
+        List<String> command = new ArrayList<>(List.of(JAVA.toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.add("-D" + HostFiles.ROOT + "=" + HostFiles.at("/"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        return command;
     }
 
     private static List<String> arguments(List<String> settings, String... words) {

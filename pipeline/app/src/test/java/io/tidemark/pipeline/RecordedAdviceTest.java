@@ -23,11 +23,13 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
 /** What {@code check} says about the providers and keys of a recorded cluster. */
+@Tag("slow")
 final class RecordedAdviceTest {
     /** The end of all good certificates of {@link Pki}. */
     private static final Instant END = Instant.parse("2120-01-01T00:00:00Z");

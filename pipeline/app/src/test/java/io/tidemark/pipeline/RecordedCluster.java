@@ -226,7 +226,7 @@ final class RecordedCluster {
         Invocation invocation = Commands.parse(all);
         Console console = new Console(out, sink, out, sink, invocation.options().verbosity());
         CommandContext context = Wiring.context(
-                new Engine(clock, System.getenv()),
+                new Engine(clock, Map.of()),
                 new CommandContext.Caller(
                         invocation.options(), console, Path.of("").toAbsolutePath(), InstalledPlace::ofThisProcess),
                 Contract.of(all));

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command that is printed about one cluster must not act on the default cluster when it is pasted. */
+@Tag("slow")
 final class SecondClusterTest {
     @TempDir
     Path directory;

@@ -34,10 +34,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
+@Tag("slow")
 final class AzureBlobsTest {
     private static final ObjectName NAME = ObjectName.of("object");
     private static final String TIME = "Sat, 26 Dec 2026 10:00:00 GMT";

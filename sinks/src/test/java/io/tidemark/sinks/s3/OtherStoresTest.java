@@ -24,6 +24,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Tests the less obvious answers that Amazon S3, Ceph and MinIO give according to their documentation. */
+@Tag("slow")
 final class OtherStoresTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ObjectName NAME = ObjectName.of("1/wal/00000001/a");

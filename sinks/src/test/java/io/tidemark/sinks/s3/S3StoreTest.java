@@ -35,6 +35,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Checks which requests the store sends, and how it handles right and wrong answers. */
+@Tag("slow")
 final class S3StoreTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ObjectName NAME = ObjectName.of("1/wal/00000001/a");
@@ -184,7 +185,6 @@ final class S3StoreTest {
     // Conditional writes.
 
     @Test
-    @Tag("slow")
     void aStoreThatKeepsItsConditions_isTriedInBothWays_andNothingStays() {
         S3Store store = playing();
 

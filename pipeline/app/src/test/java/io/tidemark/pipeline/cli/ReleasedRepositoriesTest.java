@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Keeps the promises to scripts: on repositories that released versions have written, each command still gives the recorded exit code, and
  * JSON with the recorded fields and values. See {@code src/test/resources/released/README.md}.
  */
-@Tag("slow")
 final class ReleasedRepositoriesTest {
     private static final Path RELEASED = Path.of("src/test/resources/released");
     private static final Instant WRITTEN = Instant.parse("2026-12-26T08:00:00Z");

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -23,6 +24,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.test.StepVerifier;
 
 /** A call that hangs does not hold up any other call. */
+@Tag("slow")
 final class FileThreadsTest {
     private static final int MORE_THAN_THREADS = 40;
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which objects get the storage class of their repository. */
+@Tag("slow")
 final class StorageClassTest {
     private static final List<String> NAMES = List.of(
             "7/wal/00000001/0000000100000000/000000010000000000000003",

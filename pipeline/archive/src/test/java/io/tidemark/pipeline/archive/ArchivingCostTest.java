@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.test.StepVerifier;
 
 /** Counts the requests that archiving a segment needs: normally one put and three small gets, no list and no head. */
+@Tag("slow")
 final class ArchivingCostTest {
     private final TestKey key = new TestKey("box", 1);
     private final MemoryStore first = new MemoryStore("memory:a");
@@ -151,7 +152,6 @@ final class ArchivingCostTest {
     }
 
     @Test
-    @Tag("slow")
     void twoRepositories_payEachForItself() throws IOException {
         initialise(second, '2');
         push();

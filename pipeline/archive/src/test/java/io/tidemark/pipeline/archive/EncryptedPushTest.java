@@ -56,6 +56,7 @@ import reactor.test.StepVerifier;
 import reactor.util.context.Context;
 
 /** archive-push of a server whose WAL pg_tde encrypts. No plaintext of it leaves the process. */
+@Tag("slow")
 final class EncryptedPushTest {
     private static final String ONE_KEY = "00000001000000000000000A";
     private static final String PLAIN_TO_ENCRYPTED = "00000001000000000000000C";
@@ -81,7 +82,6 @@ final class EncryptedPushTest {
     /** The segment is decrypted in memory by the ranges in pg_tde/wal_keys, and sealed at once. */
     @ParameterizedTest
     @MethodSource("servers")
-    @Tag("slow")
     void everySegmentOfAServer_isStoredInItsPlainForm(TdeServer server) throws IOException {
         server.into(bench).required("a", store);
         for (String segment : server.raw().keySet()) {
@@ -247,7 +247,6 @@ final class EncryptedPushTest {
      * fill up.
      */
     @Test
-    @Tag("slow")
     void outageOfTheKeyServer_delaysOnlyTheFirstPush() throws IOException {
         server.into(bench).required("a", store);
         bench.deadline = Duration.ofSeconds(8);

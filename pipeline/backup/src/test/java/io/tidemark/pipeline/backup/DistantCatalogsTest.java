@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
 /** Each backup with pg_tde reads its system catalogs back. With a distant bucket, these requests must not wait for each other. */
+@Tag("slow")
 final class DistantCatalogsTest {
     private static final int MAP_MAGIC = 0x592717;
     private static final int PG_CLASS = 1259;

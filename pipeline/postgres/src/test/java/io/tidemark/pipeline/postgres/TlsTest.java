@@ -17,12 +17,14 @@ import java.util.Map;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS with correct servers, and with attackers between client and server. All keys are created by the tests. */
+@Tag("slow")
 final class TlsTest {
     private static final ClientUnderTest CLIENT = new ClientUnderTest();
     private static final TestAuthority AUTHORITY = new TestAuthority("ours");

@@ -26,6 +26,7 @@ import reactor.core.scheduler.Schedulers;
  * A recovery key opens with the passphrase that a person types from paper, even if an earlier version has encrypted the key
  * with additional invisible characters.
  */
+@Tag("slow")
 final class RecoveryPassphraseTest {
     private static final String TYPED = "korrekt pferd bätterie";
     private static final String BOM = "\uFEFF";
@@ -54,7 +55,6 @@ final class RecoveryPassphraseTest {
     }
 
     @Test
-    @Tag("slow")
     void passphraseFile_asAnyEditorSavesIt_opensTheKeyOfTheTypedPassphrase() throws Exception {
         Path key = sealed(TYPED);
         for (String saved : List.of(TYPED, TYPED + "\n", TYPED + "\r\n", BOM + TYPED, TYPED + "\n\n", "\n" + TYPED)) {
@@ -64,7 +64,6 @@ final class RecoveryPassphraseTest {
     }
 
     @Test
-    @Tag("slow")
     void keyThatWasSealedWithInvisibleCharacters_opensWithItsOldFileAndFromPaper() throws Exception {
         for (String old : List.of(TYPED + "\r", BOM + TYPED, BOM + TYPED + "\r", TYPED + "\n", TYPED + " ")) {
             Path key = sealed(old);
@@ -85,7 +84,6 @@ final class RecoveryPassphraseTest {
     }
 
     @Test
-    @Tag("slow")
     void wrongPassphrase_isReportedWithoutQuotingIt() throws Exception {
         Path key = sealed("another");
         SecretReference passphrase = new SecretReference.OfFile(secret("passphrase", (TYPED + "\n").getBytes(UTF_8)));

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.daemon.protocol;
 
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.HostFiles;
 import io.tidemark.pipeline.host.ShellWord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * file, so that the client need not read that.
  */
 public record SocketPlace(Path directory) {
-    private static final Path RUN = Path.of("/run/tidemark");
+    private static final Path RUN = HostFiles.at("/run/tidemark");
     private static final Path USERS = Path.of("/etc/passwd");
     /** Limit in Java; the system itself allows one byte more. */
     private static final int LONGEST_PATH = 106;

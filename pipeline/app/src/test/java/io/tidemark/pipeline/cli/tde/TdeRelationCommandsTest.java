@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Decrypts relations that servers wrote. With wrong keys, without keys, or if pages are damaged, the command must say so and
  * write nothing.
  */
+@Tag("slow")
 final class TdeRelationCommandsTest {
     private static final int PAGE = 8192;
 

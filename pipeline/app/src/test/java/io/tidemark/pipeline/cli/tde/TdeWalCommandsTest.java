@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Decrypts and encrypts segments that servers wrote. If anything is wrong, the commands must write nothing. */
+@Tag("slow")
 final class TdeWalCommandsTest {
     private static final int MIB = 1 << 20;
     private static final String SEGMENT = TdeWorkplace.SEGMENT;

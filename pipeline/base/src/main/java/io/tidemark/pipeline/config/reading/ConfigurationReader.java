@@ -6,6 +6,7 @@ import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.SettingType;
 import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.HostFiles;
 import io.tidemark.pipeline.host.OwnFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * same setting. All faults are reported at once.
  */
 public final class ConfigurationReader {
-    private static final Path DEFAULT_FILE = Path.of("/etc/tidemark/tidemark.yaml");
+    private static final Path DEFAULT_FILE = HostFiles.at("/etc/tidemark/tidemark.yaml");
     /** Names no file at all, also on a host that has the default one. */
     private static final Path NO_FILE = Path.of("/dev/null");
 

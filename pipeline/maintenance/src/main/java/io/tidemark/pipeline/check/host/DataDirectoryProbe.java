@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.host.HostFiles;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.postgres.ClusterIdentity;
@@ -54,8 +55,8 @@ public record DataDirectoryProbe(
                         cluster,
                         principals,
                         keyServices,
-                        Path.of("/dev/shm"),
-                        new KeysInMemory(Path.of("/proc")),
+                        HostFiles.at("/dev/shm"),
+                        new KeysInMemory(HostFiles.at("/proc")),
                         clock,
                         files)
                 .examine(directory, state, report::add);

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.init;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.host.HostFiles;
 import io.tidemark.pipeline.host.MountedDirectories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,7 @@ public final class MountPoints {
 
     public static MountPoints ofThisHost() {
         return new MountPoints(
-                Path.of("/etc/fstab"), List.of(Path.of("/etc/systemd/system")), MountedDirectories.MOUNTED);
+                HostFiles.at("/etc/fstab"), List.of(HostFiles.at("/etc/systemd/system")), MountedDirectories.MOUNTED);
     }
 
     /**

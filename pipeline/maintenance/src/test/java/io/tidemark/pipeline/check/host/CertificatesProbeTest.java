@@ -33,12 +33,14 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** The probe uses a clock that the test sets, while TLS itself uses the real time. */
+@Tag("slow")
 final class CertificatesProbeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -44,6 +45,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Principal keys that can be fetched today, although their server says that they will become unusable. */
+@Tag("slow")
 final class EndangeredKeysTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final byte[] KEY = new byte[16];

@@ -42,6 +42,7 @@ import reactor.core.publisher.Mono;
  * Segments of an outage that have got their normal form since. {@code repair} removes the encrypted object, but never the only
  * one.
  */
+@Tag("slow")
 final class ConvertedWalTest {
     private static final String FIRST = "00000001000000000000000A";
     private static final String SECOND = "00000001000000000000000B";
@@ -69,7 +70,6 @@ final class ConvertedWalTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentsAsFound_goADayAfterTheyWereComparedWithTheirNormalForm() {
         convert();
         List<String> before = normalNames();
@@ -92,7 +92,6 @@ final class ConvertedWalTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentsWithoutANormalForm_stay() {
         List<String> before = store.names();
 
@@ -136,7 +135,6 @@ final class ConvertedWalTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentThatNobodyCanOpenNow_stays() throws IOException {
         convert();
         repair(Duration.ZERO, RunMode.APPLY);

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
@@ -30,6 +31,7 @@ import reactor.core.scheduler.Schedulers;
  * Reads that are cancelled while data is arriving, as when the first of several answers is enough. Buffers that still arrive
  * must be released; the leak detector of the tests finds those that are not.
  */
+@Tag("slow")
 final class CancelledReadsTest {
     private static final String CLUSTER = "3f0c9a52-7b1e-4c55-9d0e-2b6f0a1c8e77";
     private static final ObjectName NAME = ObjectName.of("1/wal/00000001.history");

@@ -31,6 +31,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Finds a principal key of pg_tde at a KMIP server by its name. The signature in pg_tde's key file proves that it is the right
  * one.
  */
+@Tag("slow")
 final class PrincipalKeyAtServerTest {
     private static final EventLoops LOOPS = EventLoops.open(1);
     private static final String NAME = "basic-server-2";

@@ -32,7 +32,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +66,6 @@ class VaultTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void fetch_throughAProxy_stillChecksTheCertificate() throws Exception {
         try (Tinyproxy proxy = new Tinyproxy(directory);
                 ScriptedVault vault = new ScriptedVault(authority.server(authority.issue("vault", "ip:127.0.0.1")))) {

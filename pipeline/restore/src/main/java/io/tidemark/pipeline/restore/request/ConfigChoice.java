@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.request;
 
+import io.tidemark.pipeline.host.HostFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -12,5 +13,5 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConfigChoice(boolean isWanted, @Nullable Path directory, Path debian) {
     public static final ConfigChoice NOT_WANTED =
-            new ConfigChoice(/* isWanted= */ false, null, Path.of("/etc/postgresql"));
+            new ConfigChoice(/* isWanted= */ false, null, HostFiles.at("/etc/postgresql"));
 }

@@ -12,8 +12,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class DecodedMessageTest {
     /** Recorded requests that are wrong on purpose: one has an unknown type, and the others have changed padding. */
     private static final List<String> MADE_WRONG =

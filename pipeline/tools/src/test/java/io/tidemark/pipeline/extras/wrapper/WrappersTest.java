@@ -22,11 +22,13 @@ import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.wal.MadeSegment;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,6 +53,8 @@ import reactor.core.scheduler.Schedulers;
 @Tag("slow")
 final class WrappersTest {
     private static final String SEGMENT = "000000010000000000000009";
+
+    private final List<Path> ofEarlierRuns = leftBehind();
 
     @TempDir
     Path directory;
@@ -90,18 +94,24 @@ final class WrappersTest {
     }
 
     @AfterEach
-    void leaveNothingBehind() throws IOException {
+    void leaveNothingBehind() {
         files.disposeGracefully()
                 .timeout(Duration.ofSeconds(10))
                 .onErrorComplete()
                 .block();
+        assertThat(leftBehind()).isSubsetOf(ofEarlierRuns);
+    }
+
+    private static List<Path> leftBehind() {
+        List<Path> left = new ArrayList<>();
         for (Path place : List.of(Path.of(System.getProperty("java.io.tmpdir")), Path.of("/dev/shm"))) {
-            if (Files.isDirectory(place)) {
-                try (Stream<Path> all = Files.list(place)) {
-                    assertThat(all.filter(left -> isOurs(left))).isEmpty();
-                }
+            try (Stream<Path> all = Files.isDirectory(place) ? Files.list(place) : Stream.empty()) {
+                all.filter(WrappersTest::isOurs).forEach(left::add);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
+        return left;
     }
 
     /** Other tests may run at the same time, but only this one uses this segment. */
