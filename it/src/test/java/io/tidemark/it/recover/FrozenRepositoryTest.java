@@ -141,6 +141,7 @@ class FrozenRepositoryTest {
         List<String> command = new ArrayList<>(List.of(
                 Python.ROOT.resolve("deploy/bin/tidemark").toString(),
                 "restore",
+                "--config=/dev/null",
                 "--to",
                 restored.toString(),
                 "--immediate"));
@@ -148,6 +149,7 @@ class FrozenRepositoryTest {
                 "cluster.frozen.data-directory=" + temporary.resolve("origin"),
                 "cluster.frozen.root=" + Frozen.rootHex(),
                 "repository.only.directory=" + Frozen.REPOSITORY,
+                "keys.memory=" + temporary.resolve("state"),
                 "keys.provider.box.file=" + key)) {
             command.add("--set");
             command.add(setting);
