@@ -1,22 +1,28 @@
-# Runs .ci/run on a machine with a Docker engine, so that the tests that need containers run too, and .ci/pg_tde on Percona's packages.
+# Runs .ci/run for each change. Every night it runs .ci/full on a machine with a Docker engine, so that the tests that need containers run too,
+# and .ci/pg_tde on Percona's packages.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
+    env:
+      LEVEL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || 'run' }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -29,7 +35,7 @@ jobs:
           java-version: |
             25
             17
-      # It fetches MinIO, Vault, etcd, Helm and pg_upgrade. .ci/run installs the rest with apt.
+      # It fetches MinIO, Vault, etcd, Helm and pg_upgrade. The script installs the rest with apt.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -38,7 +44,7 @@ jobs:
         run: |
           docker version
           sudo cp -R "$GITHUB_WORKSPACE" /srv/tidemark
-          sudo -H env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_HOME_25=$JAVA_HOME_25_X64" /srv/tidemark/.ci/run
+          sudo -H env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_HOME_25=$JAVA_HOME_25_X64" "/srv/tidemark/.ci/$LEVEL"
       - name: Collect the reports
         if: failure()
         run: |
@@ -51,6 +57,7 @@ jobs:
           path: ${{ runner.temp }}/reports.tar.gz
 
   pg_tde:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     # Percona's image has its own packages of the server and of pg_tde. Some histories mount a file system.
