@@ -2,7 +2,7 @@
 
 reports.py lists          each test class has an area, and it/tiers names only classes that exist
 reports.py select AREA…   prints the classes of these areas, for Maven
-reports.py areas AREA…    each of these classes has run, or it/tiers says where it runs
+reports.py areas AREA…    each of these classes has passed, or it/tiers says where it runs
 reports.py tier FILE      each test of this file has run, and none was skipped
 """
 
@@ -27,12 +27,13 @@ TEST_METHOD = re.compile(r"^\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory
 
 
 class Result(NamedTuple):
-    """One test of a report. A text is empty if the test was not skipped, or needed no second try."""
+    """One test of a report. A text is empty if the test was not skipped, needed no second try, or has not failed."""
 
     test_class: str
     method: str
     skipped: str
     first_failure: str
+    failure: str
 
 
 def simple(test_class: str) -> str:
@@ -55,6 +56,7 @@ def read() -> list[Result]:
             re.split(r"\W", case.get("name", ""))[0],
             message(case.find("skipped")),
             message(case.find("flakyFailure")) or message(case.find("flakyError")),
+            message(case.find("failure")) or message(case.find("error")),
         )
         for report in Path().glob("**/target/*-reports/TEST-*.xml")
         for case in ElementTree.parse(report).iter("testcase")
@@ -152,9 +154,12 @@ def main(arguments: list[str]) -> int:
         case ["select", *wanted]:
             print("\n".join(name.replace(".", "/") + ".java" for name in sorted(classes_of(wanted))))
         case ["areas", *wanted]:
-            results = read()
+            classes = classes_of(wanted)
+            of_others = test_classes() - classes
+            results = [result for result in read() if result.test_class not in of_others]
             show(results)
-            faults = forgotten(results, classes_of(wanted))
+            faults = forgotten(results, classes)
+            faults += [f"{result.test_class}#{result.method}: {result.failure[:400]}" for result in results if result.failure]
         case ["tier", file]:
             faults = left_out(read(), tier(file))
         case _:

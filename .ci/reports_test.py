@@ -39,6 +39,12 @@ class ReportsTest(unittest.TestCase):
         self.write("it/src/test/java/io/tidemark/a/Other.java", "final class Other {\n    @Test\n}")
         self.assertIn("a.Other has not run", self.faults("areas", "first"))
 
+    def test_failure_fails_its_own_area(self) -> None:
+        for outcome in ('<failure message="wrong rows"/>', "<error/>"):
+            self.report(outcome)
+            self.assertIn("OneTest#works", self.faults("areas", "first"))
+            self.assertEqual(self.faults("areas", "second"), "")
+
     def test_nested_class_counts_for_the_class(self) -> None:
         self.report("", "io.tidemark.a.OneTest$Inner")
         self.assertEqual(self.faults("areas", "first"), "")
