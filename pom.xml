@@ -78,7 +78,7 @@
     <quick-tests>false</quick-tests>
     <class-data.skip>${quick-tests}</class-data.skip>
     <unit.skip>false</unit.skip>
-    <!-- Unit tests see this directory in place of the host's configuration and the user's home; see host.HostFiles. -->
+    <!-- Unit tests see this directory in place of the host's configuration and the user's home; see config.HostFiles. -->
     <unit.host>${project.build.directory}/host</unit.host>
     <surefire.excludedEnvironmentVariables>TIDEMARK_CONFIG,PGHOST,PGHOSTADDR,PGPORT,PGUSER,PGDATABASE,PGSERVICE,PGSSLMODE,AWS_PROFILE,AWS_ENDPOINT_URL,http_proxy,https_proxy,HTTP_PROXY,HTTPS_PROXY,JAVA_TOOL_OPTIONS</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>TIDEMARK_CONFIG,AWS_PROFILE,AWS_ENDPOINT_URL</failsafe.excludedEnvironmentVariables>

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.daemon.protocol;
 
+import io.tidemark.pipeline.config.HostFiles;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.HostFiles;
 import io.tidemark.pipeline.host.ShellWord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

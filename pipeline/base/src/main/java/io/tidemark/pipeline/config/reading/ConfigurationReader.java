@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.config.reading;
 
 import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.HostFiles;
 import io.tidemark.pipeline.config.SettingOrigin;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.SettingType;
 import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.HostFiles;
 import io.tidemark.pipeline.host.OwnFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

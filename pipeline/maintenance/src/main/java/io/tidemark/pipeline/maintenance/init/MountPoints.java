@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.init;
 
+import io.tidemark.pipeline.config.HostFiles;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.host.HostFiles;
 import io.tidemark.pipeline.host.MountedDirectories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

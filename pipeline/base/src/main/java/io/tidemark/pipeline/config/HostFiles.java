@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.host;
+package io.tidemark.pipeline.config;
 
 import java.nio.file.Path;
 
