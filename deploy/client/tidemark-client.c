@@ -1,6 +1,6 @@
 /* Sends the work of archive_command or restore_command to this user's daemon, and passes on its answer.
  *
- *     tidemark-client ARGUMENT...                    ends with 100 + the daemon's exit code, 205, or 120 if there is no answer
+ *     tidemark-client ARGUMENT...                    ends with 100 + the daemon's exit code, 205, 206, or 120 if there is no answer
  *     tidemark-client --start PROGRAM ARGUMENT...    starts a daemon and ends with 0 when it runs
  *
  * docs/operate/daemon.md describes the protocol. The launcher (bin/tidemark) runs this program and turns its exit code into the final one. */
@@ -111,11 +111,11 @@ static bool begins(const char *line, size_t length, const char *word)
     return length >= strlen(word) && memcmp(line, word, strlen(word)) == 0;
 }
 
-/* Handles one line of the answer, which includes its newline. Returns the client's exit code if it is the last line. Codes that are not in
- * docs/reference/exit-codes.md are treated as no answer. */
+/* Handles one line of the answer, which includes its newline. Returns the client's exit code if it is the last line. Codes that the program
+ * does not have are treated as no answer. */
 static int obey(const char *line, size_t length)
 {
-    static const int codes[] = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 70, 205};
+    static const int codes[] = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 70, 205, 206};
     if (begins(line, length, "say ")) {
         pass_on(STDERR_FILENO, line + strlen("say "), length - strlen("say "));
         return NOT_THE_LAST_LINE;

@@ -433,6 +433,19 @@ tests:
         exp_samples:
           - { labels: '{instance="fires"}', value: 1 }
 
+  - name: TidemarkPromotionWaits
+    interval: 1m
+    input_series:
+      - series: 'tidemark_finding{instance="fires",cluster="c",name="promotion-waits"}'
+        values: 1x15
+      - series: 'tidemark_finding{instance="quiet",cluster="c",name="promotion-waits"}'
+        values: -1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkPromotionWaits",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
   - name: TidemarkRpoMissed
     interval: 1m
     input_series:

@@ -352,6 +352,18 @@ groups:
           action: >-
             Run `tidemark backup` as soon as archiving works.
 
+      - alert: TidemarkPromotionWaits
+        expr: tidemark_finding{name="promotion-waits"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A promotion in cluster {{ $labels.cluster }} waits"
+          description: >-
+            The standby may lack commits. It becomes a primary as soon as it has them.
+          action: >-
+            Its log says why. Restart it before you promote another server, or finish with `tidemark promote`.
+
       - alert: TidemarkRpoMissed
         expr: tidemark_finding{name="rpo-missed"} > 0
         for: 1m

@@ -3,6 +3,8 @@ package io.tidemark.it.cluster;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** What scenarios do with a running standby. */
 public record Standby(Cluster cluster, PostgresServer server) {
@@ -15,11 +17,15 @@ public record Standby(Cluster cluster, PostgresServer server) {
         return standby;
     }
 
-    /** Gives archive-get these options. */
+    /** Gives archive-get these options, and a role with which it can ask the standby. */
     public void fetchWith(String options) throws SQLException {
+        fetchWithoutRole(options + " --set 'cluster.prod.connection=" + cluster.connection(server) + "'");
+    }
+
+    public void fetchWithoutRole(String options) throws SQLException {
         set(
                 "restore_command",
-                "%s archive-get --config %s %s %%f %%p"
+                "%s archive-get --config %s %s %%f %%p %%r"
                         .formatted(
                                 cluster.product().launcher(), cluster.product().configuration(), options));
     }
@@ -69,12 +75,19 @@ public record Standby(Cluster cluster, PostgresServer server) {
     /** Requests the promotion, and returns when archive-get has met a doubt and waits. */
     public void beginPromotionThatWaits() throws SQLException {
         sql("SELECT pg_promote(false)");
-        await(
-                "SELECT wait_event = 'RestoreCommand' FROM pg_stat_activity WHERE backend_type = 'startup'",
-                "the standby asks the archive");
-        // The daemon reports events only at the end of a call. So this is longer than the first wait for a key.
-        sql("SELECT pg_sleep(7)");
+        Cluster.await(server, () -> server.lastLog().contains("TM-ARC-053"), "the log says why the promotion waits");
         await("SELECT pg_is_in_recovery()", "the promotion waits");
+    }
+
+    /** Runs {@code tidemark promote} on its host. */
+    public void runPromote(String... options) {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(List.of(
+                "--set",
+                "cluster.prod.data-directory=" + server.dataDirectory(),
+                "--set",
+                "cluster.prod.connection=" + cluster.connection(server)));
+        cluster.run("promote", words.toArray(String[]::new));
     }
 
     /** Promotes it, and returns the ledger's tables. */

@@ -69,10 +69,11 @@ final class Overlaps {
 
     private void begin() throws SQLException {
         // In every other history, archive-get cannot ask the standby for its position.
-        standby.fetchWith("--standby --set archive-get.patience=100s"
-                + (history.random().nextBoolean()
-                        ? " --set 'cluster.prod.connection=" + cluster.connection(production.server()) + "'"
-                        : ""));
+        if (history.random().nextBoolean()) {
+            standby.fetchWith("--standby");
+        } else {
+            standby.fetchWithoutRole("--standby");
+        }
         standby.set("wal_retrieve_retry_interval", "1s");
         write();
     }
@@ -172,10 +173,19 @@ final class Overlaps {
         history.note("failover without " + away);
         production.crash();
         killReceiver();
+        // --standby would give up the commits that only a store has which is away.
+        if (!has(Part.LINK) && !has(Part.STORE)) {
+            bringBack(Part.STORE);
+        }
+        boolean getsAllCommits = has(Part.LINK) || has(Part.KMS);
         try (Connection session = standby.server().connect()) {
-            Cluster.execute(session, "SELECT pg_promote(false)");
-            // A directory that cannot be read is a refusal, which --standby does not excuse.
-            if ((has(Part.STORE) || production.bucket() != null) && (has(Part.LINK) || has(Part.KMS, Part.STORE))) {
+            if (getsAllCommits && history.random().nextBoolean()) {
+                history.note("tidemark promote");
+                standby.runPromote("--standby");
+            } else {
+                Cluster.execute(session, "SELECT pg_promote(false)");
+            }
+            if (getsAllCommits) {
                 Cluster.awaitPromotion(session);
             } else {
                 Cluster.execute(session, "SELECT pg_sleep(3)");

@@ -74,7 +74,7 @@ final class ClientTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "1, 1", "205, 205"})
+    @CsvSource({"0, 0", "1, 1", "205, 205", "206, 206"})
     void daemonsAnswerToAFetch_becomesTheExitCode(int said, int expected) throws IOException, InterruptedException {
         Files.writeString(destination(), "a segment");
         try (FakeDaemon daemon = daemon("end " + said + "\n", Then.HANGS)) {

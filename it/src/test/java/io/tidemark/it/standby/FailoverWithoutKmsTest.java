@@ -52,7 +52,7 @@ final class FailoverWithoutKmsTest {
         primary.stopAtOnce();
 
         assertThat(standby.promoted()).isEqualTo(ledger.last().state());
-        assertThat(standby.server().lastLog()).as("the position was known").doesNotContain("TM-ARC-015", "TM-ARC-052");
+        assertThat(standby.server().lastLog()).as("the position was known").doesNotContain("TM-ARC-052", "TM-ARC-053");
     }
 
     @Test
@@ -124,12 +124,7 @@ final class FailoverWithoutKmsTest {
         begin();
         WalReceiver.startSynchronous(cluster, primary);
         write();
-        return Standby.of(
-                cluster,
-                primary,
-                "standby",
-                "--standby --set archive-get.patience=5m --set 'cluster.prod.connection=" + cluster.connection(primary)
-                        + "'");
+        return Standby.of(cluster, primary, "standby", "--standby");
     }
 
     private void write() throws SQLException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.Standby;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
@@ -31,6 +32,8 @@ final class FailoverWithoutStoreTest {
     private final ChaosProxy proxy;
     private final Ledger ledger = new Ledger(SEED);
 
+    private String connection;
+
     FailoverWithoutStoreTest(TestEnvironment environment, S3Servers servers) throws IOException {
         store = servers.minio();
         proxy = new ChaosProxy(store.endpoint());
@@ -44,12 +47,14 @@ final class FailoverWithoutStoreTest {
     }
 
     @Test
-    void streamingStandby_isPromoted_andCheckFindsWhatItLacks_butOneThatNeverStreamedStops() throws Exception {
+    void streamingStandby_isPromoted_andCheckFindsWhatItLacks_butOneWithoutTheOptionWaits() throws Exception {
         cluster.initRepositories();
         PostgresServer primary = cluster.newServerWith(ledger);
+        connection = cluster.connection(primary);
         PostgresServer streaming = standby("streaming", "primary_conninfo = '" + cluster.connection(primary) + "'");
         PostgresServer twin = standby("twin", "primary_conninfo = '" + cluster.connection(primary) + "'");
         PostgresServer following = standby("following", "primary_conninfo = ''");
+        new Standby(cluster, following).fetchWith("--set repository.far.s3.endpoint=" + proxy.endpoint());
         try (Connection session = primary.connect()) {
             Cluster.await(
                     session, "SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'", "both stream");
@@ -80,7 +85,7 @@ final class FailoverWithoutStoreTest {
                     + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
             assertThat(Ledger.read(session)).isEqualTo(streamed);
             assertThat(Files.readString(cluster.directory().resolve("log/streaming.log")))
-                    .contains("TM-ARC-051", "TM-ARC-052");
+                    .contains("did not answer within", "TM-ARC-052");
             Cluster.archiveEverything(session);
         }
         assertThat(cluster.product().run("check", "--verbose").said())
@@ -88,13 +93,9 @@ final class FailoverWithoutStoreTest {
 
         takesTheSameNumber(twin);
 
-        try (Connection session = following.connect()) {
-            Cluster.text(session, "SELECT pg_promote(false)");
-        }
-        Cluster.awaitStop(following);
-        assertThat(following.lastLog())
-                .contains("TM-ARC-053", "has not streamed", "exit code 205")
-                .doesNotContain("TM-ARC-052");
+        Standby strict = new Standby(cluster, following);
+        strict.beginPromotionThatWaits();
+        assertThat(following.lastLog()).doesNotContain("TM-ARC-052");
     }
 
     /** A second standby cannot see that timeline 2 exists. Its history file is refused, and check says so. */
@@ -120,7 +121,7 @@ final class FailoverWithoutStoreTest {
                 "--set",
                 "repository.far.s3.endpoint=" + proxy.endpoint(),
                 "--set",
-                "archive-get.patience=2s",
+                "cluster.prod.connection=" + connection,
                 "--set",
                 "daemon.start=never");
         Path settings = standby.dataDirectory().resolve("postgresql.auto.conf");

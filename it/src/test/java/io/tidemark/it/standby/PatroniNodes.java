@@ -103,6 +103,10 @@ final class PatroniNodes implements AutoCloseable {
         return bin;
     }
 
+    ChildServer etcd() {
+        return etcd;
+    }
+
     Path programs() {
         return programs;
     }
@@ -160,6 +164,9 @@ final class PatroniNodes implements AutoCloseable {
         if (cluster.isEncrypted()) {
             blocks.add(block("patroni-pg_tde.yml"));
         }
+        // The servers' user is not called postgres here.
+        blocks.add(
+                "postgresql: {pg_hba: ['local all,replication all trust', 'host all,replication all samenet scram-sha-256']}");
         blocks.addAll(List.of(over));
         JsonObject all = new JsonObject();
         for (String block : blocks) {
@@ -172,6 +179,12 @@ final class PatroniNodes implements AutoCloseable {
                     .replace("/var/lib/postgresql/patroni", home.resolve(node).toString())
                     .replace("/var/run/postgresql", home.toString())
                     .replace("change-me", "scratch")
+                    .replace(
+                            "--prepare-only",
+                            variables.apply(node).isEmpty()
+                                    ? "--prepare-only --set cluster.prod.data-directory=" + data(node)
+                                            + " --set cluster.prod.connection=user=postgres"
+                                    : "--prepare-only")
                     .replace(
                             "/usr/bin/tidemark",
                             cluster.product().launcher()

@@ -10,6 +10,9 @@ import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.it.manual.ManualPages;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
+import io.tidemark.it.s3.proxy.ChaosProxy;
+import io.tidemark.it.s3.proxy.Fault;
+import io.tidemark.it.s3.proxy.FaultPlan;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Follows docs/platforms/patroni-with-a-kms.md with three nodes, PyKMIP and MinIO. Every other failover happens while the KMS is away.
+ * Then one happens while the store fails, and one after an outage of etcd.
  * {@code -Dtidemark.failovers=10} asks for more than two, and adds two without Tidemark's restore_command, to compare their times.
  */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
@@ -38,25 +42,24 @@ final class PatroniWithKmsTest {
     private static final int FAILOVERS = Integer.getInteger("tidemark.failovers", 2);
     private static final String REBUILT = "replica has been created using tidemark";
 
-    /** The servers' user is not called postgres here. */
-    private static final String TRUST =
-            "postgresql: {pg_hba: ['local all,replication all trust', 'host all,replication all samenet scram-sha-256']}";
-
     private final Map<String, String> names = new LinkedHashMap<>();
     private final Map<String, Programs.Running> services = new HashMap<>();
     private Cluster cluster;
     private PatroniNodes nodes;
     private PyKmip kms;
+    private ChaosProxy store;
 
     @Test
     void cluster_keepsEveryRow_throughFailovers_andTheLossOfAllNodesAndTheKms(
             TestEnvironment environment, S3Servers servers) throws Exception {
         try (Cluster made = Cluster.encrypted(environment);
                 PyKmip first = PyKmip.startedIn(environment.scratch().readable(environment.nextName()));
+                ChaosProxy proxy = new ChaosProxy(servers.minio().endpoint());
                 PatroniNodes started = new PatroniNodes(made)) {
             cluster = made;
             nodes = started;
             kms = first;
+            store = proxy;
             try {
                 prepareHosts(servers.minio());
                 setUp();
@@ -83,7 +86,7 @@ final class PatroniWithKmsTest {
         cluster.newFile("pki/client.key", kms, "client-alice.key");
         names.put("'kms.example.com', 5696", "'" + kms.host() + "', " + kms.port());
         names.put("pg-backups", minio.newBucket());
-        names.put("https://minio.example.com:9000", minio.endpoint().toString());
+        names.put("https://minio.example.com:9000", store.endpoint().toString());
         names.put("/run/safe", cluster.directory().resolve("safe").toString());
         names.put(
                 "tidemark setup",
@@ -109,7 +112,7 @@ final class PatroniWithKmsTest {
     }
 
     private void setUp() throws IOException, SQLException {
-        nodes.start("db1", TRUST);
+        nodes.start("db1");
         nodes.awaitRole("db1", "primary");
         follow("2. Encrypt");
         nodes.await(
@@ -146,7 +149,7 @@ final class PatroniWithKmsTest {
 
     private void start(String node) throws IOException {
         startService(node);
-        nodes.start(node, TRUST);
+        nodes.start(node);
     }
 
     private void lose(String node) {
@@ -178,13 +181,58 @@ final class PatroniWithKmsTest {
         nodes.await("db1", "the client writes", () -> client.leader().equals("db1"));
         nodes.stop("db1");
         nodes.await("db2", "another node leads", () -> !client.leader().equals("db1"));
-        nodes.start("db1", TRUST);
+        nodes.start("db1");
         awaitHealth(client.leader());
         assertThat(nodes.log("db1")).as("a leader that was stopped cleanly").doesNotContain(REBUILT);
 
         for (int round = 0; round < (FAILOVERS > 2 ? FAILOVERS + 2 : FAILOVERS); round++) {
             failOver(client, round);
         }
+        failOverWithoutStore(client);
+        loseEtcd(client);
+        assertThat(nodes.log(client.leader())).contains("--prepare-only` exited with 0");
+        assertThat(NODES)
+                .allSatisfy(node ->
+                        assertThat(nodes.log(node)).doesNotContainPattern("TM-ARC-05[378]|could not restore file"));
+    }
+
+    private void failOverWithoutStore(WritingClient client) throws Exception {
+        String old = client.leader();
+        store.setFaults(new FaultPlan(1, Integer.MAX_VALUE, 1, Fault.INTERNAL_ERROR));
+        lose(old);
+        awaitLeader(client, old, "without the store");
+        store.clearFaults();
+        start(old);
+        awaitHealth(client.leader());
+    }
+
+    /** The leader demotes itself, and is lost as a standby. */
+    private void loseEtcd(WritingClient client) throws Exception {
+        String old = client.leader();
+        int logged = nodes.log(old).length();
+        nodes.etcd().kill();
+        nodes.await(
+                old,
+                "it has demoted itself",
+                () -> nodes.log(old).indexOf("ready to accept read-only connections", logged) > 0);
+        lose(old);
+        nodes.etcd().start();
+        awaitLeader(client, old, "after an outage of etcd");
+        start(old);
+        awaitHealth(client.leader());
+    }
+
+    private void awaitLeader(WritingClient client, String old, String how) throws SQLException {
+        String running = NODES.get((NODES.indexOf(old) + 1) % NODES.size());
+        long lost = System.nanoTime();
+        nodes.await(running, "another node leads", () -> !client.leader().equals(old));
+        try (Connection session = nodes.connect(client.leader())) {
+            System.out.printf(
+                    "failover %s: a new leader after %d ms, with all %d rows%n",
+                    how, Duration.ofNanos(System.nanoTime() - lost).toMillis(), client.requireAllIn(session));
+        }
+        assertThat(NODES.stream().filter(node -> nodes.hasRole(node, "primary")))
+                .hasSize(1);
     }
 
     private void failOver(WritingClient client, int round) throws Exception {
@@ -192,7 +240,7 @@ final class PatroniWithKmsTest {
         List<String> others = NODES.stream().filter(node -> !node.equals(old)).toList();
         boolean withoutKms = round % 2 == 1;
         for (String node : round < FAILOVERS ? List.<String>of() : others) {
-            nodes.reload(node, TRUST, "postgresql: {recovery_conf: {restore_command: ''}}");
+            nodes.reload(node, "postgresql: {recovery_conf: {restore_command: ''}, pre_promote: ''}");
             nodes.await(
                     node,
                     "it has no restore_command",
@@ -205,21 +253,14 @@ final class PatroniWithKmsTest {
         if (round < 2) {
             checkpointAlone(old);
         }
-        long lost = System.nanoTime();
         lose(old);
-        nodes.await(others.get(0), "another node leads", () -> !client.leader().equals(old));
-        long millis = Duration.ofNanos(System.nanoTime() - lost).toMillis();
-        try (Connection session = nodes.connect(client.leader())) {
-            System.out.printf(
-                    "failover %d, %s the KMS, %s Tidemark: a new leader after %d ms, with all %d rows%n",
-                    round + 1,
-                    withoutKms ? "without" : "with",
-                    round < FAILOVERS ? "with" : "without",
-                    millis,
-                    client.requireAllIn(session));
-        }
+        awaitLeader(
+                client,
+                old,
+                (withoutKms ? "without" : "with") + " the KMS, " + (round < FAILOVERS ? "with" : "without")
+                        + " Tidemark");
         for (String node : others) {
-            nodes.reload(node, TRUST);
+            nodes.reload(node);
         }
         int logged = nodes.log(old).length();
         start(old);
@@ -257,7 +298,7 @@ final class PatroniWithKmsTest {
         nodes.control("prod\\nYes I am aware\\n" + client.leader() + "\\n", "remove", "prod");
         writeConfigurationOfTheRecovery(second);
 
-        nodes.start("db1", TRUST, PatroniNodes.block("patroni-new-key.yml") + "    pg-bin: " + nodes.programs());
+        nodes.start("db1", PatroniNodes.block("patroni-new-key.yml") + "    pg-bin: " + nodes.programs());
         nodes.awaitRole("db1", "primary");
         assertThat(nodes.log("db1").replaceAll("\\s+", " "))
                 .contains("before you start Patroni on the other nodes, take a backup");

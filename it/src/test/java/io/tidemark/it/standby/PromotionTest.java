@@ -1,99 +1,104 @@
 package io.tidemark.it.standby;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.sql.Connection;
-import java.util.Map;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A standby that streams is promoted while the archive has WAL that it has not received yet. PostgreSQL removes the {@code
- * promote} file before it asks the archive for the last time.
+ * Plays situations of standbys on real servers. No standby is ever stopped by us, none waits unless a commit may be at stake, and {@code promote}
+ * loses no commit that a required repository has. {@code -Dtidemark.situations=REGEX} chooses some, and {@code -Dtidemark.encrypted=true} runs
+ * them on pg_tde. Outages of a KMS and of a bucket have their own classes beside this one.
  */
 @ExtendWith(TestEnvironment.Provided.class)
 final class PromotionTest {
-    private static final long SEED = 17_009;
+    private final TestEnvironment environment;
+    private Cluster cluster;
 
-    private final Cluster cluster;
-    private final Ledger ledger = new Ledger(SEED);
-    private String sender = "";
+    private interface Steps {
+        void play(FailoverLab lab) throws Exception;
+    }
 
     PromotionTest(TestEnvironment environment) {
-        cluster = Cluster.of(environment);
+        this.environment = environment;
+    }
+
+    static Stream<Named<Steps>> situations() {
+        return Stream.of(
+                        row(
+                                "a report holds replay, without %r or a grant",
+                                lab -> {
+                                    lab.useRoleWithoutPrivileges();
+                                    PromotionSituations.reportHoldsReplay(lab, "");
+                                }),
+                        row("a refused and a cancelled promotion", PromotionSituations::refusalThenStream),
+                        row("a synchronous standby reconnects", PromotionSituations::synchronousStandbyReconnects),
+                        row("a gap that it has", PromotionSituations::gapThatItHas),
+                        row("a gap that it lacks", PromotionSituations::gapThatItLacks),
+                        row("damage, and a daemon that dies", PromotionSituations::damage),
+                        row(
+                                "an optional repository, and a last checkpoint",
+                                PromotionSituations::optionalRepositoryAndLastCheckpoint),
+                        row(
+                                "one of two required repositories is away",
+                                PromotionSituations::oneOfTwoRepositoriesIsAway),
+                        row("a request just after an answer", PromotionSituations::requestJustAfterAnAnswer),
+                        row("a demoted leader", PromotionSituations::demotedLeader),
+                        row("a second standby in a partition", PromotionSituations::secondStandbyInAPartition),
+                        row("a standby past the fork", PromotionSituations::pastTheFork),
+                        row("a silent stream, and no store", PromotionSituations::silentStreamAndStoreAway),
+                        row("a silent stream, and a plain role", PromotionSituations::silentStreamAndPlainRole),
+                        row("a server that cannot be asked", PromotionSituations::serverThatCannotBeAsked),
+                        row("a crash, and a broken configuration", PromotionSituations::brokenConfigurationAndCrash),
+                        row("a pause and a delay", PromotionSituations::pausedAndDelayed),
+                        row("a primary that still writes", PromotionSituations::primaryStillWrites),
+                        row("a recovery target", PromotionSituations::recoveryTarget),
+                        row("Patroni's script", PromotionSituations::preparedUnderPatroni))
+                .filter(row -> Pattern.compile(System.getProperty("tidemark.situations", ""))
+                        .matcher(row.getName())
+                        .find());
+    }
+
+    private static Named<Steps> row(String name, Steps steps) {
+        return Named.of(name, steps);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("situations")
+    void situation_keepsTheRules(Steps steps) throws Exception {
+        play(17, steps);
+    }
+
+    /** This one is a method of its own, so that the core can name it. */
+    @Test
+    void standbyWhoseReplayAReportHolds_isPromotedWithAllRows() throws Exception {
+        play(17, lab -> PromotionSituations.reportHoldsReplay(lab, ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {15, 16, 17, 18, Cluster.NEWEST})
+    void signsThatPostgresDoesNotDocument_holdAPromotionWhoseReplayEndsEarly(int major) throws Exception {
+        play(major, PromotionSituations::replayEndsEarly);
+    }
+
+    private void play(int major, Steps steps) throws Exception {
+        cluster = new Cluster(environment, major, List.of("local"));
+        try (FailoverLab lab = new FailoverLab(cluster)) {
+            steps.play(lab);
+            lab.requireTheRules();
+        }
     }
 
     @AfterEach
-    void cleanUp() throws Exception {
-        signal("CONT");
+    void cleanUp() {
         cluster.close();
-    }
-
-    @Test
-    void streamingStandby_promotedWhileTheRepositoryIsAway_losesNoArchivedCommit() throws Exception {
-        System.out.println("seed " + SEED);
-        cluster.initRepositories();
-        PostgresServer primary = cluster.newServerWith(ledger);
-        PostgresServer standby = standbyOf(primary);
-        Path repository = cluster.repository("local");
-        Path aside = repository.resolveSibling("aside");
-        try (Connection session = primary.connect()) {
-            Cluster.await(
-                    session, "SELECT count(*) = 1 FROM pg_stat_replication WHERE state = 'streaming'", "it streams");
-            sender = Cluster.text(session, "SELECT pid FROM pg_stat_replication");
-            // Stops the walsender, as if the network had failed without anybody noticing.
-            signal("STOP");
-            ledger.write(session, 10);
-            Cluster.archiveEverything(session);
-        }
-
-        Files.move(repository, aside);
-        try (Connection session = standby.connect()) {
-            Cluster.text(session, "SELECT pg_promote(false)");
-
-            Cluster.await(
-                    standby,
-                    () -> !standby.isRunning() || standby.lastLog().contains("archive recovery complete"),
-                    "it stops, or is a standby no more");
-        } finally {
-            Files.move(aside, repository);
-        }
-        if (!standby.isRunning()) {
-            standby.start();
-        }
-
-        try (Connection session = standby.connect()) {
-            Cluster.await(
-                    session,
-                    "SELECT NOT pg_is_in_recovery() OR count(*) = %d FROM journal"
-                            .formatted(ledger.last().number()),
-                    "it has caught up, or was promoted");
-            assertThat(Ledger.read(session))
-                    .as(standby.lastLog())
-                    .isEqualTo(ledger.last().state());
-        }
-    }
-
-    private PostgresServer standbyOf(PostgresServer primary) throws IOException {
-        PostgresServer standby = cluster.restore("standby", "--latest");
-        Cluster.makeStandby(standby, "primary_conninfo = '" + cluster.connection(primary) + "'");
-        standby.configure(Map.of("wal_retrieve_retry_interval", "200ms"));
-        standby.start();
-        return standby;
-    }
-
-    private void signal(String which) throws Exception {
-        if (!sender.isEmpty()) {
-            Signals.send(which, Long.parseLong(sender));
-        }
     }
 }

@@ -62,7 +62,8 @@ final class StandbyTest {
             ledger.write(session, 10);
             Cluster.archiveEverything(session);
         }
-        standby = cluster.restore("standby", "--latest");
+        standby = cluster.restore(
+                "standby", "--latest", "--set", "cluster.prod.connection=" + cluster.connection(primary));
         Cluster.makeStandby(standby);
         standby.configure(Map.of("wal_retrieve_retry_interval", "200ms"));
         standby.start();
@@ -122,7 +123,7 @@ final class StandbyTest {
 
     @Test
     @Order(4)
-    void archiveGet_inDoubtAtTheLastStepOfAPromotion_endsAbove200() throws Exception {
+    void archiveGet_inDoubtAtTheLastStepOfAPromotion_stopsNoServer() throws Exception {
         Product product = cluster.product().in(standby.dataDirectory());
         Path repository = cluster.repository("local");
         Path aside = repository.resolveSibling("aside");
@@ -138,8 +139,9 @@ final class StandbyTest {
             Cluster.kill(standby);
             Files.delete(signal);
             Programs.Outcome asked = product.run("archive-get", "00000001.history", "pg_wal/RECOVERYXLOG-test");
-            assertThat(asked.exit()).as(asked.said()).isGreaterThan(200);
-            assertThat(signal).exists();
+            assertThat(asked.exit()).as(asked.said()).isEqualTo(1);
+            assertThat(signal).doesNotExist();
+            cluster.newFile("standby/standby.signal", new byte[0]);
         } finally {
             Files.move(aside, repository);
         }

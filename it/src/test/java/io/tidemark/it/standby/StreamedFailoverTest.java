@@ -2,7 +2,6 @@ package io.tidemark.it.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Standby;
@@ -12,8 +11,6 @@ import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -46,6 +43,7 @@ final class StreamedFailoverTest {
         standby.server().start();
         standby.cutOff();
         write();
+        standby.runPromote("--prepare-only");
         standby.follow(primary);
         standby.await(
                 "SELECT count(*) = 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'", "its archiver goes on");
@@ -70,68 +68,6 @@ final class StreamedFailoverTest {
     }
 
     @Test
-    void standbyWhoseStreamHangs_isPromotedWithAllCommits_whenTheStoreReturnsInTime() throws Exception {
-        begin();
-        Standby standby = Standby.of(cluster, primary, "standby", "--set archive-get.patience=2m");
-        // The background writer and autovacuum hang too. WAL that they wrote during the promotion would stop it.
-        String hanging = "SELECT pid FROM pg_stat_replication WHERE application_name <> 'tidemark' UNION ALL"
-                + " SELECT pid FROM pg_stat_activity WHERE backend_type IN ('background writer', 'autovacuum launcher')";
-        try (Connection session = primary.connect()) {
-            for (String process : Cluster.texts(session, hanging)) {
-                Signals.send("STOP", Long.parseLong(process));
-            }
-        }
-        write();
-        moveStore("local", "aside");
-        // While it streams, the server removes the file "promote" before it asks the archive.
-        try (Connection session = standby.server().connect()) {
-            Cluster.execute(session, "ALTER SYSTEM RESET synchronous_standby_names");
-            Cluster.execute(session, "SELECT pg_promote(false)");
-            Cluster.execute(session, "SELECT pg_sleep(2)");
-        }
-        moveStore("aside", "local");
-
-        try {
-            assertThat(standby.afterPromotion()).isEqualTo(ledger.last().state());
-        } finally {
-            Cluster.kill(primary);
-        }
-    }
-
-    @Test
-    void doubt_stopsNoStandby_butAPromotion_whichCanBeRepeated() throws Exception {
-        begin();
-        Standby standby = Standby.of(cluster, primary, "standby", "--set archive-get.patience=1s");
-        Path data = standby.server().dataDirectory();
-        standby.cutOff();
-        standby.awaitSleep();
-        write();
-        try (Connection session = primary.connect()) {
-            Cluster.archiveEverything(session);
-        }
-        write();
-        primary.stopAtOnce();
-        moveStore("local", "aside");
-        Files.delete(Files.createFile(data.resolve("notes.txt")));
-        standby.sql("SELECT pg_reload_conf()");
-        Cluster.await(
-                standby.server(),
-                () -> standby.server().lastLog().matches("(?s).*(TM-ARC-015|exit code 205).*"),
-                "the doubt is answered");
-        standby.awaitSleep();
-
-        standby.sql("SELECT pg_promote(false)");
-        Cluster.awaitStop(standby.server());
-        assertThat(standby.server().lastLog()).contains("the promotion is refused", "exit code 205");
-        assertThat(data.resolve("standby.signal")).exists();
-
-        moveStore("aside", "local");
-        standby.server().start();
-        assertThat(standby.promoted()).isEqualTo(ledger.last().state());
-        requireArchiving(standby);
-    }
-
-    @Test
     void standbyThatGotPastTheFork_rejoins_andItsCommitsAreKeptAndCounted(S3Servers servers) throws Exception {
         cluster.inBucket("local", servers.minio());
         begin();
@@ -145,6 +81,7 @@ final class StreamedFailoverTest {
             ahead.cutOff();
             write();
             primary.stopAtOnce();
+            ahead.runPromote("--prepare-only");
             ahead.set("wal_retrieve_retry_interval", "1s");
             ahead.await(
                     "SELECT count(*) = %d FROM journal".formatted(ledger.last().number()),
@@ -178,10 +115,6 @@ final class StreamedFailoverTest {
         try (Connection session = primary.connect()) {
             ledger.write(session, 10);
         }
-    }
-
-    private void moveStore(String from, String to) throws IOException {
-        Files.move(cluster.repository(from), cluster.repository(to));
     }
 
     /** A checkpoint offers the archiver every old file that it finds in pg_wal. */

@@ -2,6 +2,7 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
@@ -21,6 +22,7 @@ import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Severity;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
@@ -101,6 +103,14 @@ final class FindingsTest {
                 Files.delete(stored('C', ""));
                 Files.createFile(status(name('C') + ".ready"));
                 cluster.must("wal", "give-up", "--yes", "--without", "local");
+            }
+            case PROMOTION_WAITS -> {
+                Path data = status("").resolve("../..").normalize();
+                Files.createFile(data.resolve("standby.signal"));
+                Files.writeString(data.resolve("postmaster.pid"), Integer.MAX_VALUE + "\n");
+                new PromotionFiles(data)
+                        .note(new PromotionFiles.Wait(
+                                PromotionFiles.Stage.REQUESTED, Instant.EPOCH, Instant.EPOCH, Lsn.INVALID));
             }
             case PG_WAL_UNREADABLE -> ScratchDirectory.delete(status(""));
             case KEY_UNAVAILABLE -> cluster.loseKeyRing();

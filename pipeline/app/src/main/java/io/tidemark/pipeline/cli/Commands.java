@@ -28,6 +28,7 @@ import io.tidemark.pipeline.cli.repository.RepairCommand;
 import io.tidemark.pipeline.cli.repository.VerifyCommand;
 import io.tidemark.pipeline.cli.restore.ExtractCommand;
 import io.tidemark.pipeline.cli.restore.PatroniCommand;
+import io.tidemark.pipeline.cli.restore.PromoteCommand;
 import io.tidemark.pipeline.cli.restore.RehearseCommand;
 import io.tidemark.pipeline.cli.restore.RestoreCommand;
 import io.tidemark.pipeline.cli.setup.SetupCommand;
@@ -55,7 +56,9 @@ public final class Commands {
         groups.put("Try it", List.of("demo"));
         groups.put("Set up", List.of("setup", "init", "config", "completion"));
         groups.put("Archiving, run by PostgreSQL", List.of("archive-push", "archive-get", "receive", "daemon"));
-        groups.put("Back up and restore", List.of("backup", "restore", "extract", "patroni", "info", "timeline"));
+        groups.put(
+                "Back up and restore",
+                List.of("backup", "restore", "extract", "promote", "patroni", "info", "timeline"));
         groups.put("Check", List.of("check", "verify", "rehearse", "notify", "report"));
         groups.put("Maintain repositories", List.of("expire", "wal", "copy", "repair"));
         groups.put("Manage keys", List.of("keys", "kmip", "tde"));
@@ -82,6 +85,7 @@ public final class Commands {
             case "timeline" -> new TimelineCommand();
             case "check" -> new CheckCommand();
             case "verify" -> new VerifyCommand();
+            case "promote" -> new PromoteCommand();
             case "rehearse" -> new RehearseCommand();
             case "notify" -> new NotifyCommand();
             case "report" -> new ReportCommand();

@@ -23,21 +23,15 @@ public sealed interface Answer {
      */
     record InDoubt(String repository, Doubt doubt, Throwable why) implements Answer {}
 
+    /** A promotion could lose a commit. The launcher asks again, and the server waits meanwhile. */
+    record NotYet() implements Answer {}
+
     /** The kind of doubt, which says whether waiting can help. */
     enum Doubt {
         /** A later file is there. Parallel pushes may finish in any order, so this file may still come. */
         GAP,
         /** The repository could not be reached. The next try may succeed. */
         UNREACHABLE,
-        /**
-         * The store itself does not answer, as a separate request without any key has shown. Or a key is not available, and it is not known how much
-         * WAL the standby has. Only for standbys.
-         */
-        OUTAGE,
-
-        /** The repository has commits that the standby lacks, but they cannot be delivered. */
-        BEHIND,
-
         /** Damage, wrong keys or a wrong configuration: a person has to do something. */
         WRONG
     }

@@ -88,22 +88,28 @@ final class ArchiveEvent {
             Severity.WARN,
             "optional repository answers again: run `tidemark copy --to NAME` with its name to copy what it has missed");
 
-    static final EventKind STORE_AWAY = new EventKind(
-            "TM-ARC-051",
-            Severity.WARN,
-            "the store does not answer: for the next 20 s, this standby waits only briefly for it");
-
     static final EventKind PROMOTED_WITHOUT_ARCHIVE = new EventKind(
             "TM-ARC-052",
             Severity.ERROR,
-            "the store does not answer, and this standby was streaming a moment ago: the promotion continues without the"
-                    + " archive. WAL that only the archive has is not replayed. Run `tidemark check` when the store is back");
-
+            "the archive cannot be read, and --standby lets the promotion continue. WAL that only the archive has is not replayed. Run `tidemark check` when it is back");
     static final EventKind PROMOTION_WAITS = new EventKind(
             "TM-ARC-053",
             Severity.ERROR,
-            "the archive cannot be asked, and the promotion waits for it, because this standby may lack archived WAL");
-
+            "the promotion waits, because it could lose commits. It continues by itself when the cause is fixed. A restart of the server cancels it,"
+                    + " and `tidemark promote --force` gives the commits up");
+    static final EventKind REPLAY_ENDED_EARLY = new EventKind(
+            "TM-ARC-057",
+            Severity.ERROR,
+            "the promotion waits, because its replay has ended and commits may be missing. If they are, restart the server and run `tidemark promote`, or give the"
+                    + " commits up with `tidemark promote --force`");
+    static final EventKind STANDBY_NOT_ASKED = new EventKind(
+            "TM-ARC-058",
+            Severity.ERROR,
+            "the standby waits for the archive or for its primary, because it cannot be asked whether it is being promoted. `tidemark check` says what to change");
+    static final EventKind PRIMARY_STILL_WRITES = new EventKind(
+            "TM-ARC-059",
+            Severity.ERROR,
+            "the old primary still commits, so the promotion continues without its last commits. Stop that server, and run `tidemark check`");
     static final EventKind NOT_FINISHED = new EventKind(
             "TM-ARC-055",
             Severity.INFO,

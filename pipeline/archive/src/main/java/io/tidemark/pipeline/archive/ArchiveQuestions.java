@@ -68,6 +68,13 @@ record ArchiveQuestions(
         return new RepositorySearch(repository, origin, server, request, target, files, events);
     }
 
+    /** Returns the repositories whose doubts count for a standby. If it asks only optional ones, they stand for the required ones. */
+    List<ConfiguredRepository> required() {
+        List<ConfiguredRepository> required =
+                repositories.stream().filter(ConfiguredRepository::required).toList();
+        return required.isEmpty() ? repositories : required;
+    }
+
     long nowMillis() {
         return files.now(TimeUnit.MILLISECONDS);
     }
@@ -133,10 +140,6 @@ record ArchiveQuestions(
         Answer.InDoubt told = doubts.stream()
                 .filter(doubt -> doubt.doubt() == Doubt.GAP)
                 .findFirst()
-                // A store that is away is the answer only if no other repository has a doubt of another kind.
-                .or(() -> doubts.stream()
-                        .filter(doubt -> doubt.doubt() != Doubt.OUTAGE)
-                        .findFirst())
                 .orElse(doubts.get(0));
         doubts.stream()
                 .filter(doubt -> doubt != told)

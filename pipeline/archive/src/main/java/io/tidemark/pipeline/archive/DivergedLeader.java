@@ -2,6 +2,7 @@ package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.postgres.DatabaseState;
@@ -26,7 +27,7 @@ final class DivergedLeader {
     /** Removes the file that was just delivered if it is such a history file, and returns whether it was. Blocks. */
     static boolean takesBack(Origin origin, FetchRequest request, EventLog events) throws IOException {
         if (!(request.file() instanceof WalFileName.History asked)
-                || Files.notExists(origin.directory().resolve("patroni.dynamic.json"))
+                || !StandbyConfiguration.isUnderPatroni(origin.directory())
                 || Files.exists(origin.directory().resolve("backup_label"))) {
             return false;
         }

@@ -9,7 +9,10 @@ import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.ClusterIdentity;
+import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.PostmasterPid;
+import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -102,7 +105,32 @@ public record Origin(Path directory, SystemIdentifier system, WalSegmentSize seg
                 .startsWith(directory.resolve("pg_wal").toAbsolutePath().normalize());
     }
 
-    boolean isStandby() {
+    /** Returns whether the server needs no repository for the history of a timeline. The first one has none. */
+    boolean knowsHistory(TimelineId timeline) {
+        return timeline.equals(TimelineId.FIRST)
+                || LocalHistories.in(directory)
+                        .sound(timeline)
+                        .filter(own -> !own.ancestors().isEmpty())
+                        .isPresent();
+    }
+
+    /**
+     * Returns whether this is the last request of a promotion. PostgreSQL has removed {@code standby.signal}, though not a {@code recovery.signal}
+     * beside it, and asks for the history of its old timeline. Source: PostgreSQL 17, {@code StartupXLOG} (xlog.c).
+     */
+    boolean endsPromotionWith(WalFileName file) {
+        if (!(file instanceof WalFileName.History) || isStandby()) {
+            return false;
+        }
+        return PostmasterPid.ifReadable(directory)
+                .filter(server -> Files.notExists(directory.resolve("recovery.signal"))
+                        || (server.isReady() && knowsHistory(file.timeline())))
+                .flatMap(server -> control())
+                .filter(control -> control.state() == DatabaseState.IN_ARCHIVE_RECOVERY)
+                .isPresent();
+    }
+
+    public boolean isStandby() {
         return Files.exists(directory.resolve("standby.signal"));
     }
 

@@ -1,226 +1,252 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNullElse;
+
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.archive.Answer.Doubt;
-import io.tidemark.pipeline.archive.StandbyRound.Outcome;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.Lack;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
-import io.tidemark.pipeline.archive.standby.StandbyNotes;
-import io.tidemark.pipeline.archive.standby.StandbyNotes.Kind;
-import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
+import io.tidemark.pipeline.archive.standby.StandbyOptions;
+import io.tidemark.pipeline.archive.standby.StandbyOptions.Caller;
+import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
+import io.tidemark.pipeline.archive.standby.StandbyState;
+import io.tidemark.pipeline.archive.standby.StandbyState.Request;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.keys.TimeMarks;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.postgres.PostmasterPid;
+import io.tidemark.pipeline.postgres.PromotionFiles;
+import io.tidemark.pipeline.postgres.PromotionFiles.Stage;
+import io.tidemark.pipeline.postgres.PromotionFiles.Wait;
+import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
- * One call of archive-get by a standby. Any answer may be the last one before a promotion, and nothing shows that reliably. So the standby always
- * gets all that can be delivered, and a doubt never stops it: it hears "absent", and {@link PromotionVerdict} looks at the doubt again. Signs of a
- * promotion decide only how long a call waits. See docs/decisions/0009-promotions.md.
+ * One call of archive-get by a standby, on a thread that may wait. Without a promotion, the standby gets complete files, and "absent" in doubt. For
+ * a promotion it also gets an unfinished segment, and {@link Answer.NotYet} while a commit is at stake. See docs/decisions/0009-promotions.md.
  */
 final class StandbyCall {
-    /** How long the first round waits for a key. Each later one waits a second longer. */
-    static final Duration KEY_LIMIT = Duration.ofSeconds(5);
-
-    /** How long a round waits for a key that was not available a moment ago. Such a round counts only if it leaves no doubt. */
-    private static final Duration SHORT_KEY_LIMIT = Duration.ofSeconds(1);
-
-    /** How long a standby waits for a key if it is behind and has not streamed since. Its key server may only be slow. */
-    private static final Duration LONG_KEY_LIMIT = Duration.ofSeconds(30);
+    private static final Answer ABSENT = new Answer.Absent();
+    private static final Duration BETWEEN_MESSAGES = Duration.ofMinutes(1);
 
     private final ArchiveQuestions questions;
     private final Origin origin;
     private final FetchRequest request;
-    private final Mono<Lsn> received;
-    private final StandbyNotes notes;
-    private final @Nullable StreamingStandby streaming;
-    private final boolean isLastStep;
-    private volatile boolean sawPromoteFile;
+    private final StandbyOptions options;
+    private final PromotionFiles files;
+    private final Instant now;
+    /** What the earlier rounds of this call have left; null in the first one. */
+    private final @Nullable Wait before;
 
-    /** Writes a file to its destination. */
-    interface Target {
-        /** @param keyLimit how long to wait for the principal key of pg_tde */
-        Mono<Void> write(FoundFile found, Duration keyLimit);
-    }
+    private final OutageWatch watch;
+    private @Nullable StandbyState asked;
 
-    private StandbyCall(
-            ArchiveQuestions questions,
-            FetchRequest request,
-            Mono<Lsn> received,
-            @Nullable TimeMarks marks,
-            boolean isLastStep)
-            throws IOException {
+    StandbyCall(ArchiveQuestions questions, FetchRequest request, StandbyOptions options) {
         this.questions = questions;
         this.origin = questions.origin();
         this.request = request;
-        this.received = received;
-        this.notes = new StandbyNotes(origin.directory());
-        this.isLastStep = isLastStep;
-        this.sawPromoteFile = origin.hasPromoteFile();
-        this.streaming = marks == null
-                ? null
-                : StreamingStandby.begin(questions, request, marks, isLastStep).orElse(null);
+        this.options = options;
+        this.files = new PromotionFiles(origin.directory());
+        this.now = Instant.ofEpochMilli(questions.nowMillis());
+        this.before = files.waiting().orElse(null);
+        this.watch = new OutageWatch(
+                questions,
+                options.marks(),
+                before == null ? null : Duration.between(before.since(), now).abs());
     }
 
-    /**
-     * Begins a call. Empty unless the server is a standby, or at the last step of a promotion. Blocks.
-     *
-     * @param received emits how much WAL the server has; empty if that is not known
-     * @param marks null without {@code --standby}
-     */
-    static Optional<StandbyCall> begin(
-            ArchiveQuestions questions, FetchRequest request, Mono<Lsn> received, @Nullable TimeMarks marks)
-            throws IOException {
-        boolean isLastStep = PromotionVerdict.isLastStep(questions.origin(), request.file());
-        return isLastStep || questions.origin().isStandby()
-                ? Optional.of(new StandbyCall(questions, request, received, marks, isLastStep))
-                : Optional.empty();
-    }
-
-    /** Emits the answer. It is a doubt only if a promotion is refused. Blocks for a moment. */
-    Mono<Answer> answer(Duration patience, Target target) {
-        if (isLastStep) {
-            return new PromotionVerdict(questions, request, notes, streaming, received).answer(patience, target);
+    Answer answer(Delivery delivery, Admission admission) throws IOException {
+        if (!origin.isStandby() && origin.knowsHistory(request.file().timeline())) {
+            return ABSENT;
         }
-        Mono<Outcome> quick = streaming != null && streaming.lackedKeyLately()
-                ? round(target, SHORT_KEY_LIMIT).filter(outcome -> outcome.doubt() == null)
-                : Mono.empty();
-        return quick.switchIfEmpty(
-                        round(target, streaming != null && streaming.isBehind() ? LONG_KEY_LIMIT : KEY_LIMIT))
-                .flatMap(first -> untilSure(first, new Waiting(target, patience, 0, questions.nowMillis())))
-                .flatMap(this::ended);
-    }
-
-    /** @param since when the patience has begun, in milliseconds */
-    private record Waiting(Target target, Duration patience, int round, long since) {}
-
-    private Mono<Outcome> round(Target target, Duration keyLimit) {
-        return Mono.defer(() -> {
-            StandbyRound round = new StandbyRound(questions, request, streaming, received, keyLimit);
-            return round.deliver(found -> marked(found).then(target.write(found, keyLimit)))
-                    .publishOn(questions.files())
-                    .doOnNext(outcome -> {
-                        if (streaming != null) {
-                            Optional.ofNullable(outcome.doubt()).ifPresent(streaming::note);
-                            if (round.lackedKey()) {
-                                streaming.noteLackOfKey();
-                            }
-                        }
-                    });
-        });
-    }
-
-    private Mono<?> marked(FoundFile found) {
-        WalSegmentName segment = request.file().segment().orElse(null);
-        Lsn end = found.writtenEnd();
-        return segment == null || end == null || end.equals(segment.end(origin.segmentSize()))
-                ? Mono.empty()
-                : blocking(() -> {
-                    new UnfinishedMarks(origin.directory()).add(segment);
-                    return segment;
-                });
-    }
-
-    private Mono<Outcome> untilSure(Outcome last, Waiting waiting) {
-        if (!sawPromoteFile && origin.hasPromoteFile()) {
-            // The last commits may be younger than that round's listing. And the promotion gets the whole patience.
-            sawPromoteFile = true;
-            return again(waiting, questions.nowMillis());
+        StandbyRound round = new StandbyRound(watch, request, delivery, admission);
+        if (options.caller() == Caller.PERSON) {
+            return withoutDoubt(round.complete());
         }
-        Answer.InDoubt doubt = last.doubt();
-        if (doubt == null
-                || questions.nowMillis() - waiting.since() >= waiting.patience().toMillis()) {
-            return Mono.just(last);
+        Answer answer = hasReplayEnded() ? afterReplay() : duringReplay(round);
+        if (before != null && !(answer instanceof Answer.NotYet)) {
+            files.endWait();
         }
-        return blocking(() -> isWorthWaiting(doubt)).flatMap(waits -> {
-            if (!waits) {
-                return Mono.just(last);
+        return answer;
+    }
+
+    private Answer duringReplay(StandbyRound round) throws IOException {
+        Answer whole = round.complete();
+        if (whole instanceof Answer.Found) {
+            return DivergedLeader.takesBack(origin, request, questions.events()) ? ABSENT : whole;
+        }
+        Stage stage = whole instanceof Answer.InDoubt || round.streamedEnd().isPresent() ? stage() : null;
+        Answer part = request.file() instanceof WalFileName.Segment segment
+                        && round.streamedEnd().isPresent()
+                        && wantsUnfinished(stage)
+                ? round.unfinished(segment.name())
+                : ABSENT;
+        Lsn delivered = part instanceof Answer.Found ? round.streamedEnd().orElseThrow() : Lsn.INVALID;
+        Answer worse = whole instanceof Answer.InDoubt ? whole : part;
+        if (worse instanceof Answer.InDoubt doubt
+                && stage != null
+                && (stage != Stage.POSSIBLE || !settings().primaryAnswers())
+                && waits(stage, lacks(round, delivered), delivered, doubt)) {
+            return new Answer.NotYet();
+        }
+        return delivered.isValid() ? part : withoutDoubt(worse);
+    }
+
+    private Answer withoutDoubt(Answer answer) {
+        if (answer instanceof Answer.InDoubt doubt) {
+            questions.events().report(ArchiveEvent.about(ArchiveEvent.STANDBY_TOLD_ABSENT, request, doubt));
+            return ABSENT;
+        }
+        return answer;
+    }
+
+    /** Returns null if no promotion is under way. A server that is not open yet takes a request only after it has heard "absent". */
+    private @Nullable Stage stage() throws IOException {
+        if (state().request() == Request.TAKEN
+                || origin.hasPromoteFile()
+                || !origin.isStandby()
+                || settings().hasTriggerFile()) {
+            return Stage.REQUESTED;
+        }
+        if (state().request() == Request.NONE || !isOpen()) {
+            return null;
+        }
+        return before == null ? Stage.POSSIBLE : before.stage();
+    }
+
+    /** Replay does not ask again for the rest of an unfinished segment if a promotion comes meanwhile, so a mere standby must not get one. */
+    private boolean wantsUnfinished(@Nullable Stage stage) throws IOException {
+        return files.isBeingPrepared() || (stage == Stage.POSSIBLE ? settings().streamsOrDelays() : stage != null);
+    }
+
+    /** @param delivered the end of the unfinished segment that this round has delivered, if any */
+    private List<Lack> lacks(StandbyRound round, Lsn delivered) throws IOException {
+        TimelineId timeline = request.file().timeline();
+        if (files.mayGoOn()) {
+            return List.of();
+        }
+        if (!(request.file() instanceof WalFileName.Segment segment)) {
+            return origin.knowsHistory(timeline) ? List.of() : lag().ofTimeline(timeline);
+        }
+        Lsn end = segment.name().end(origin.segmentSize());
+        StandbyRound.Bounds has = delivered.isValid()
+                ? new StandbyRound.Bounds(delivered, delivered)
+                : round.ownWal(segment.name(), state());
+        if (!has.least().isBefore(end)) {
+            return List.of();
+        }
+        if (request.isPlanned()) {
+            return List.of(new Lack("the restore has seen WAL up to " + request.through(), end, null));
+        }
+        Lsn replayed = state().replayed().isValid() ? state().replayed() : has.least();
+        List<Lack> lacks = lag().after(replayed, has.most(), 1);
+        return lacks.isEmpty()
+                        && has.least().isBefore(has.most())
+                        && !lag().after(replayed, has.least(), 1).isEmpty()
+                ? List.of(Lack.unknown("it is not known how much of this segment the standby has"))
+                : lacks;
+    }
+
+    /** PostgreSQL reads its last record again before it makes a timeline. Source: PostgreSQL 15 to 19, {@code FinishWalRecovery} (xlogrecovery.c). */
+    private boolean hasReplayEnded() {
+        return options.caller() == Caller.SERVER_OUTSIDE_REPLAY
+                && request.file() instanceof WalFileName.Segment
+                && (state().request() == Request.TAKEN
+                        || state().lastCommit() != null
+                        || (before != null && before.stage() == Stage.AFTER_REPLAY));
+    }
+
+    /** The server has the file, and would not replay more of it. */
+    private Answer afterReplay() throws IOException {
+        if (files.mayGoOn() || settings().hasRecoveryTarget()) {
+            return ABSENT;
+        }
+        Lsn replayed = state().replayed();
+        if (!replayed.isValid()) {
+            return new Answer.NotYet();
+        }
+        // No promotion can have all commits of a primary that still writes. Old commits that arrive late are not such.
+        if (before != null && before.reach().isValid() && before.reach().isBefore(LogSpan.END)) {
+            List<Lack> newer = lag().after(replayed, before.reach(), 1);
+            Instant since = before.since();
+            if (newer.stream()
+                    .anyMatch(lack -> lack.latest() != null && lack.latest().isAfter(since))) {
+                report(ArchiveEvent.PRIMARY_STILL_WRITES, Lack.words(newer));
+                return ABSENT;
             }
-            if (waiting.round() == 0) {
-                report(ArchiveEvent.RETRYING, doubt);
-            }
-            return Mono.delay(Pauses.after(waiting.round()), questions.files())
-                    .flatMap(paused -> again(waiting, waiting.since()));
-        });
-    }
-
-    private Mono<Outcome> again(Waiting before, long since) {
-        Waiting next = new Waiting(before.target(), before.patience(), before.round() + 1, since);
-        return round(next.target(), KEY_LIMIT.plusSeconds(next.round())).flatMap(outcome -> untilSure(outcome, next));
-    }
-
-    /**
-     * A server cannot replay WAL that turns up at the last step of its promotion, so the time to wait is now. But it does not stream while it
-     * waits. With {@code --standby} it therefore waits only as long as it has no primary.
-     */
-    private boolean isWorthWaiting(Answer.InDoubt doubt) throws IOException {
-        if (streaming == null) {
-            return true;
         }
-        if (streaming.excuses(request, doubt)) {
+        return waits(Stage.AFTER_REPLAY, lag().after(replayed, replayed, 1), replayed, null)
+                ? new Answer.NotYet()
+                : ABSENT;
+    }
+
+    /** Returns whether a commit is at stake, and logs that. An outage does not excuse WAL that an earlier round has seen, and that is still missing. */
+    private boolean waits(Stage stage, List<Lack> lacks, Lsn has, Answer.@Nullable InDoubt doubt) {
+        if (lacks.isEmpty()) {
             return false;
         }
-        return sawPromoteFile
-                || ((doubt.doubt() != Doubt.OUTAGE || hasReplayedItsOwnWal())
-                        && !new StandbyConfiguration(origin.directory()).primaryAnswers());
-    }
-
-    /** A server that starts asks for each file that it has in {@code pg_wal} too. At their end it asks for the same segment again and again. */
-    private boolean hasReplayedItsOwnWal() throws IOException {
-        List<WalFileName> doubted = notes.of(Kind.DOUBTED);
-        return request.file() instanceof WalFileName.Segment asked
-                && doubted.contains(asked)
-                && doubted.stream()
-                        .flatMap(file -> file.segment().stream())
-                        .allMatch(segment ->
-                                segment.withTimeline(asked.timeline()).equals(asked.name()));
-    }
-
-    /** Ends a call whose file came from memory. */
-    Mono<Answer> ended(Answer answer) {
-        return ended(Outcome.of(answer));
-    }
-
-    private Mono<Answer> ended(Outcome outcome) {
-        return blocking(() -> {
-            WalFileName file = request.file();
-            Answer answer = outcome.answer();
-            if (file instanceof WalFileName.Segment segment) {
-                notes.forgetBefore(segment.name());
-                notes.add(Kind.ASKED, file);
-                if (answer instanceof Answer.Found) {
-                    notes.add(Kind.FETCHED, file);
-                }
+        Wait old =
+                before != null && before.stage() == stage ? before : new Wait(stage, now, Instant.EPOCH, Lsn.INVALID);
+        Lsn reach = Collections.max(List.of(
+                Lack.reach(lacks), before != null && before.reach().isAfter(has) ? before.reach() : Lsn.INVALID));
+        String why = Lack.words(lacks)
+                + (doubt != null && Lack.reach(lacks).isValid() ? "; " + SystemWords.of(doubt.why()) : "");
+        if (!reach.isValid() && options.withoutArchive() == WithoutArchive.GO_ON) {
+            if (stage != Stage.POSSIBLE) {
+                report(ArchiveEvent.PROMOTED_WITHOUT_ARCHIVE, why);
             }
-            if (outcome.doubt() == null) {
-                notes.remove(Kind.DOUBTED, file);
-            } else {
-                notes.add(Kind.DOUBTED, file);
-                report(
-                        answer instanceof Answer.Found ? ArchiveEvent.IN_DOUBT : ArchiveEvent.STANDBY_TOLD_ABSENT,
-                        outcome.doubt());
-            }
-            if (streaming != null) {
-                streaming.end(outcome.doubt() == null ? answer : outcome.doubt());
-            }
-            return answer instanceof Answer.Found && DivergedLeader.takesBack(origin, request, questions.events())
-                    ? new Answer.Absent()
-                    : answer;
-        });
+            return false;
+        }
+        boolean logs = Duration.between(old.logged(), now).abs().compareTo(BETWEEN_MESSAGES) >= 0;
+        try {
+            files.note(new Wait(stage, old.since(), logs ? now : old.logged(), reach));
+        } catch (IOException full) {
+            why += "; pg_wal cannot be written: " + SystemWords.of(full);
+        }
+        if (logs) {
+            report(
+                    switch (stage) {
+                        case POSSIBLE -> ArchiveEvent.STANDBY_NOT_ASKED;
+                        case REQUESTED -> ArchiveEvent.PROMOTION_WAITS;
+                        case AFTER_REPLAY -> ArchiveEvent.REPLAY_ENDED_EARLY;
+                    },
+                    why);
+        }
+        return true;
     }
 
-    private void report(EventKind kind, Answer.InDoubt doubt) {
-        questions.events().report(ArchiveEvent.about(kind, request, doubt));
+    /** The server cannot take a request while it waits for this call, so one question is enough. */
+    private StandbyState state() {
+        if (asked == null) {
+            asked = isOpen() ? awaitOptional(options.state()).orElse(StandbyState.UNKNOWN) : StandbyState.UNKNOWN;
+        }
+        return asked;
     }
 
-    private <T> Mono<T> blocking(Callable<T> work) {
-        return Mono.fromCallable(work).subscribeOn(questions.files());
+    private boolean isOpen() {
+        return PostmasterPid.ifReadable(origin.directory())
+                .filter(PostmasterPid::hasStarted)
+                .isPresent();
+    }
+
+    private StandbyConfiguration settings() throws IOException {
+        return new StandbyConfiguration(origin.directory());
+    }
+
+    private StandbyLag lag() {
+        return new StandbyLag(questions, options, requireNonNullElse(watch.waited(), Duration.ZERO), watch.keyLimit());
+    }
+
+    private void report(EventKind kind, String why) {
+        questions.events().report(Event.of(kind).with("file", request.file()).with("why", why));
     }
 }

@@ -1,25 +1,39 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.Lack;
+import io.tidemark.pipeline.archive.standby.MissingCommits;
+import io.tidemark.pipeline.archive.standby.OtherTimelines;
+import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
+import io.tidemark.pipeline.archive.standby.StandbyOptions;
+import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
+import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.catalog.segments.StoredSegments;
-import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.stage.Buffers;
-import io.tidemark.pipeline.wal.RmgrId;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.pipeline.wal.WalFileName;
-import io.tidemark.pipeline.wal.WalPageHeader;
-import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.sinks.ObjectStore;
-import java.nio.file.Path;
-import java.util.Collections;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -27,122 +41,143 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/**
- * Finds out whether a standby lacks anything of a file that cannot be delivered to it. It needs no key: the names of the objects say how far a
- * repository's WAL reaches. If the repository can be read, only WAL with a commit counts.
- *
- * @param received emits how much WAL the standby has; empty if that is not known
- */
-record StandbyLag(ArchiveQuestions questions, FetchRequest request, OwnWal own, Mono<Lsn> received) {
-    enum Lag {
-        NONE,
-        BEHIND,
-        UNKNOWN
+/** Finds out what the required repositories have and a standby lacks. No remembered outage shortens its questions. The methods block. */
+final class StandbyLag {
+    private final ArchiveQuestions questions;
+    private final Origin origin;
+    private final OutageWatch watch;
+    private final WithoutArchive withoutArchive;
+    private final Duration keyLimit;
+
+    StandbyLag(ArchiveQuestions questions, StandbyOptions options, Duration waited, Duration keyLimit) {
+        this.questions = questions;
+        this.origin = questions.origin();
+        this.watch = new OutageWatch(questions, options.marks(), waited);
+        this.withoutArchive = options.withoutArchive();
+        this.keyLimit = keyLimit;
     }
 
-    /** @param objects null if the repository's key is not available */
-    Mono<Lag> against(ObjectStore store, @Nullable SealedObjects objects) {
-        if (!(request.file() instanceof WalFileName.Segment asked)) {
-            return ofHistory(store);
-        }
-        WalSegmentName segment = asked.name();
-        return reach(store, segment).flatMap(reach -> {
-            if (!reach.isAfter(segment.start(size()))) {
-                return Mono.just(Lag.NONE);
-            }
-            Function<Lsn, Mono<Lag>> at =
-                    position -> lacks(objects, segment, position, reach).map(lacks -> lacks ? Lag.BEHIND : Lag.NONE);
-            return own.file(segment)
-                    .flatMap(file -> received.switchIfEmpty(own.end(segment).onErrorComplete(KeysFailed.class))
-                            .flatMap(at)
-                            .switchIfEmpty(
-                                    atMost(segment, file).flatMap(at).map(lag -> lag == Lag.NONE ? Lag.UNKNOWN : lag)))
-                    .switchIfEmpty(Mono.defer(() -> at.apply(segment.start(size()))));
+    /**
+     * Looks for commits on the timelines that the standby can still follow.
+     *
+     * @param position up to where it has WAL, or will have replayed it
+     * @param segmentsToCount see {@link MissingCommits}
+     */
+    List<Lack> after(Lsn replayed, Lsn position, int segmentsToCount) {
+        return inEach(repository -> {
+            MissingCommits search = new MissingCommits(
+                    repository.name(), origin.system(), origin.segmentSize(), position, segmentsToCount);
+            Mono<Lack> found = watch.limited(repository, keyLimit)
+                    .use(opened -> sequential(() -> {
+                        TimelinePath path = path(replayed, opened.objects());
+                        return search.list(opened.store(), path)
+                                ? search.read(opened.objects(), path).orElse(null)
+                                : null;
+                    }))
+                    .onErrorResume(
+                            why -> why instanceof KeysFailed
+                                    && withoutArchive == WithoutArchive.GO_ON
+                                    && !search.after(why).isSeen(),
+                            why -> byNames(repository, search, replayed, (KeysFailed) why));
+            return watched(repository, found).onErrorResume(Exception.class, why -> Mono.just(search.after(why)));
         });
     }
 
-    private Mono<Lsn> atMost(WalSegmentName segment, Path file) {
-        return Mono.fromCallable(() -> segment.start(size()).plus(OwnWal.lengthWithoutZeros(file)))
-                .subscribeOn(questions.files());
+    /** A key that is wrong, and not just away, may mean that this is not the cluster's repository. Then missing names prove nothing. */
+    private Mono<Lack> byNames(ConfiguredRepository repository, MissingCommits search, Lsn replayed, KeysFailed why) {
+        return sequential(() -> {
+            watch.note(why);
+            ObjectStore store = awaitOptional(repository.store()).orElseThrow(() -> why);
+            awaitDone(RepositoryAccess.marker(store));
+            TimelinePath path = path(replayed, null);
+            TimelineId next = TimelineId.of(path.timeline().number() + 1);
+            return search.list(store, path) || !why.isTransient()
+                    ? search.after(why)
+                    : awaitOptional(taken(repository, store, next)).orElse(null);
+        });
     }
 
-    private Mono<Lag> ofHistory(ObjectStore store) {
-        TimelineId timeline = request.file().timeline();
-        return Mono.fromSupplier(() -> LocalHistories.in(questions.origin().directory())
-                        .sound(timeline)
-                        .isEmpty())
-                .subscribeOn(questions.files())
-                .flatMap(missing -> missing
-                        ? Flux.concat(
-                                        store.list(ObjectNames.walPrefix(system(), timeline)),
-                                        store.list(pieces(timeline)),
-                                        store.stat(ObjectNames.history(system(), timeline)))
-                                .hasElements()
-                        : Mono.just(false))
-                .map(taken -> taken ? Lag.BEHIND : Lag.NONE);
+    /** Looks for a timeline whose history the standby could not get. A promotion would take its number again. */
+    List<Lack> ofTimeline(TimelineId timeline) {
+        return inEach(repository -> watched(
+                        repository,
+                        repository
+                                .store()
+                                .flatMap(store ->
+                                        RepositoryAccess.marker(store).then(taken(repository, store, timeline))))
+                .onErrorResume(Exception.class, why -> Mono.just(unreadable(repository, why))));
     }
 
-    /** Emits the end of the timeline's WAL. Pieces are listed first, because they are deleted when their segment has been archived. */
-    private Mono<Lsn> reach(ObjectStore store, WalSegmentName segment) {
-        Flux<Lsn> streamed = store.list(pieces(segment.timeline()))
-                .mapNotNull(object -> StreamedSegments.pieceOf(object.name()))
-                .map(piece -> piece.end());
-        Flux<Lsn> archived = store.list(ObjectNames.walPrefix(system(), segment.timeline()))
-                .mapNotNull(object -> ObjectNames.archivedSegment(object.name()))
-                .filter(name -> name.fits(size()))
-                .map(name -> name.end(size()));
-        return streamed.concatWith(archived)
-                .reduce(request.isPlanned() ? segment.end(size()) : Lsn.INVALID, BinaryOperator.maxBy(Lsn::compareTo));
+    private Mono<Lack> taken(ConfiguredRepository repository, ObjectStore store, TimelineId timeline) {
+        return store.list(ObjectNames.walPrefix(origin.system()) + timeline)
+                .concatWith(store.list(ObjectNames.streamPrefix(origin.system()) + timeline + "/"))
+                .next()
+                .map(any -> new Lack(
+                        "repository \"" + repository.name() + "\" has timeline " + timeline.number()
+                                + ", whose history cannot be read",
+                        LogSpan.END,
+                        null));
     }
 
-    private Mono<Boolean> lacks(@Nullable SealedObjects objects, WalSegmentName segment, Lsn position, Lsn reach) {
-        Lsn end = segment.end(size());
-        if (!position.isBefore(reach) || !position.isBefore(end)) {
-            return Mono.just(false);
+    /** Looks for a later timeline that the standby cannot follow, and whose commits are newer than its own. Then production has gone on there. */
+    List<Lack> elsewhere(StandbyState state) {
+        return inEach(repository -> watched(
+                        repository,
+                        watch.limited(repository, keyLimit)
+                                .use(opened -> sequential(() -> OtherTimelines.newerThan(
+                                                state,
+                                                path(state.replayed(), opened.objects()),
+                                                repository.name(),
+                                                new ArchivedLog(
+                                                        opened.objects(), origin.system(), origin.segmentSize()))
+                                        .orElse(null))))
+                .onErrorResume(Exception.class, why -> Mono.just(unreadable(repository, why))));
+    }
+
+    private static Lack unreadable(ConfiguredRepository repository, Throwable why) {
+        return Lack.unknown("repository \"" + repository.name() + "\" cannot be read: " + SystemWords.of(why));
+    }
+
+    private Mono<Lack> watched(ConfiguredRepository repository, Mono<Lack> search) {
+        return watch.during(repository, search).timeout(questions.deadline(), questions.files());
+    }
+
+    private List<Lack> inEach(Function<ConfiguredRepository, Mono<Lack>> search) {
+        List<ConfiguredRepository> required = questions.required();
+        return awaitList(Flux.fromIterable(required).transform(sideBySide(search, required.size())));
+    }
+
+    /**
+     * Returns the way that replay takes. A history that cannot be read leads nowhere, and is judged when the server asks for it. Source:
+     * PostgreSQL 17, {@code rescanLatestTimeLine} (xlogrecovery.c).
+     */
+    private TimelinePath path(Lsn replayed, @Nullable SealedObjects objects) throws IOException {
+        LocalHistories local = LocalHistories.in(origin.directory());
+        List<TimelineHistory> histories = new ArrayList<>(local.after(TimelineId.FIRST));
+        // pg_control can name an earlier timeline for minutes, but the server has a file of the one that it replays.
+        Lsn last = replayed.plus(-1);
+        TimelineId own = histories.stream()
+                .map(history -> history.ownerOf(last))
+                .filter(timeline -> Files.exists(origin.directory()
+                        .resolve("pg_wal/" + WalSegmentName.of(timeline, last, origin.segmentSize()))))
+                .reduce(
+                        origin.control().map(PgControl::timeline).orElse(TimelineId.FIRST),
+                        BinaryOperator.maxBy(TimelineId::compareTo));
+        if (objects != null) {
+            for (TimelineId later : awaitList(StoredHistory.timelinesAfter(objects, origin.system(), own))) {
+                awaitOptional(StoredHistory.orNone(objects, origin.system(), later)
+                                .onErrorComplete(Unreadable::isAboutOneObject))
+                        .ifPresent(histories::add);
+            }
         }
-        if (objects == null || reach.isAfter(end)) {
-            return Mono.just(true);
-        }
-        return Buffers.fold(
-                        new StoredSegments(objects, system())
-                                .withStreamed(size())
-                                .content(segment, size()),
-                        () -> new LaterCommits(segment, Collections.max(List.of(position, segment.start(size())))),
-                        (commits, buffer) -> commits.reader.feed(buffer.nioBuffer()))
-                .map(LaterCommits::mayExist)
-                .onErrorReturn(Exception.class, true);
-    }
-
-    /** Looks for a record of a transaction's end, or of its preparation, after a position. */
-    private static final class LaterCommits {
-        private final WalReader reader;
-        private boolean beginsInTime;
-        private boolean found;
-
-        LaterCommits(WalSegmentName segment, Lsn position) {
-            reader = new WalReader(segment, TimelineHistory.assumed(segment.timeline()), record -> {
-                // A record that begins in the segment before cannot be read here, and may be a commit.
-                beginsInTime |= !record.start().lsn().isAfter(position.plus(WalPageHeader.LONG_BYTES));
-                found |= record.end().isAfter(position)
-                        && record.resourceManager().equals(RmgrId.XACT);
-            });
-        }
-
-        boolean mayExist() {
-            reader.finish();
-            return found || !beginsInTime;
-        }
-    }
-
-    private String pieces(TimelineId timeline) {
-        return ObjectNames.streamPrefix(system()) + timeline + "/";
-    }
-
-    private SystemIdentifier system() {
-        return questions.origin().system();
-    }
-
-    private WalSegmentSize size() {
-        return questions.origin().segmentSize();
+        StandbyConfiguration settings = new StandbyConfiguration(origin.directory());
+        return TimelinePath.of(histories.stream()
+                .filter(history -> settings.mayFollow(history.timeline())
+                        && history.endOf(own)
+                                .filter(fork -> !fork.isBefore(replayed))
+                                .isPresent())
+                .max(Comparator.comparing(TimelineHistory::timeline))
+                .or(() -> local.sound(own))
+                .orElse(TimelineHistory.none(own)));
     }
 }

@@ -44,8 +44,9 @@ final class UnfinishedSegment {
         offers.add(new Offer(repository, cover));
     }
 
-    boolean isOffered() {
-        return !offers.isEmpty();
+    /** Returns how far the longest beginning reaches. */
+    Optional<Lsn> end() {
+        return best().map(offer -> offer.cover().end());
     }
 
     /** Returns the repository with the longest beginning, or the first one if none has any. */

@@ -6,12 +6,15 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.Lack;
+import io.tidemark.pipeline.archive.standby.StandbyOptions;
+import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.keys.TimeMarks;
+import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -22,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -53,8 +55,7 @@ public final class WalFetcher {
 
     private final Delivery delivery;
 
-    private final Mono<Lsn> received;
-    private final @Nullable TimeMarks marks;
+    private final StandbyOptions standby;
 
     /**
      * @param repositories to ask, in this order; at least one
@@ -82,19 +83,17 @@ public final class WalFetcher {
         this.files = files;
 
         this.delivery = new Delivery(origin, server, settings.deadline(), files, random, events);
-        this.received = Mono.empty();
-        this.marks = null;
+        this.standby = StandbyOptions.NONE;
     }
 
-    private WalFetcher(WalFetcher other, Mono<Lsn> received, @Nullable TimeMarks marks) {
+    private WalFetcher(WalFetcher other, StandbyOptions standby) {
         this.questions = other.questions;
         this.origin = other.origin;
         this.server = other.server;
         this.settings = other.settings;
         this.files = other.files;
         this.delivery = other.delivery;
-        this.received = received;
-        this.marks = marks;
+        this.standby = standby;
     }
 
     /**
@@ -113,16 +112,15 @@ public final class WalFetcher {
                 return Mono.just(new Answer.Absent());
             }
             long until = questions.nowMillis() + settings.patience().toMillis();
-            return standbyCall(request)
-                    .flatMap(call -> call.answer(
-                            settings.patience(),
-                            (found, limit) -> delivery.withPatience(limit).write(found, request, admission)))
-                    .switchIfEmpty(Mono.defer(() -> askUntilSure(request, admission, 0, until)))
+            return Mono.fromSupplier(() -> origin.isStandby() || origin.endsPromotionWith(request.file()))
+                    .subscribeOn(files)
+                    .flatMap(isStandby -> isStandby
+                            ? sequential(() -> new StandbyCall(questions, request, standby).answer(delivery, admission))
+                            : askUntilSure(request, admission, 0, until))
                     .onErrorMap(
                             IOException.class,
                             e -> new PostgresFailed(
-                                    "cannot keep notes about the standby in its data directory: " + SystemWords.of(e),
-                                    e));
+                                    "cannot use the standby's data directory: " + SystemWords.of(e), e));
         });
     }
 
@@ -174,15 +172,20 @@ public final class WalFetcher {
             held.close();
             return Mono.just(new Answer.Absent());
         }
-        Mono<Answer> written = Mono.defer(() -> {
+        return Mono.defer(() -> {
                     server.requireNoWrapper(request.destination());
-                    return delivery.withPatience(origin.isStandby() ? StandbyCall.KEY_LIMIT : settings.deadline())
-                            .write(held.found(), request, admission);
+                    if (origin.isStandby()
+                            && (standby.caller() == StandbyOptions.Caller.SERVER_OUTSIDE_REPLAY
+                                    || new PromotionFiles(origin.directory())
+                                            .waiting()
+                                            .isPresent())) {
+                        return fetch(request, admission);
+                    }
+                    return delivery.withPatience(origin.isStandby() ? keyLimit() : settings.deadline())
+                            .write(held.found(), request, admission)
+                            .<Answer>thenReturn(new Answer.Found(held.found().repository()));
                 })
-                .thenReturn(new Answer.Found(held.found().repository()));
-        return standbyCall(request)
-                .flatMap(call -> written.flatMap(call::ended))
-                .switchIfEmpty(written)
+                .subscribeOn(files)
                 .doFinally(signal -> held.close());
     }
 
@@ -197,14 +200,27 @@ public final class WalFetcher {
                 .subscribeOn(files);
     }
 
-    /**
-     * Returns a fetcher that can read the WAL position of a standby, and can remember outages.
-     *
-     * @param received emits how much WAL the server has; empty if that is not known
-     * @param marks null without {@code --standby}
-     */
-    public WalFetcher forStandby(Mono<Lsn> received, @Nullable TimeMarks marks) {
-        return new WalFetcher(this, received, marks);
+    /** Returns a fetcher that can recognise the promotion of a standby. */
+    public WalFetcher forStandby(StandbyOptions options) {
+        return new WalFetcher(this, options);
+    }
+
+    /** Returns what the required repositories have after a standby's replay. See {@link StandbyLag#after}. Blocks. */
+    public List<Lack> lacksAfter(Lsn replayed, int segmentsToCount) {
+        return lag().after(replayed, replayed, segmentsToCount);
+    }
+
+    /** Returns what they have on timelines that it cannot follow. Blocks. */
+    public List<Lack> lacksElsewhere(StandbyState state) {
+        return lag().elsewhere(state);
+    }
+
+    private StandbyLag lag() {
+        return new StandbyLag(questions, standby, Duration.ZERO, OutageWatch.FOR_A_KEY);
+    }
+
+    private Duration keyLimit() {
+        return new OutageWatch(questions, standby.marks(), null).keyLimit();
     }
 
     /**
@@ -219,13 +235,6 @@ public final class WalFetcher {
                 ? Mono.empty()
                 : sequential(() -> Duration.between(
                         new UnstoredCommits(origin, server, files).oldest(all).orElse(now), now));
-    }
-
-    /** Emits the call if the server is a standby, or is just ending its recovery. */
-    private Mono<StandbyCall> standbyCall(FetchRequest request) {
-        return Mono.fromCallable(() ->
-                        StandbyCall.begin(questions, request, received, marks).orElse(null))
-                .subscribeOn(files);
     }
 
     private boolean isLeftOut(FetchRequest request) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.request.PushSettings;
@@ -113,12 +112,6 @@ public final class ArchiveBench implements AutoCloseable {
 
     private ArchiveBench control(int timeline, DatabaseState state) throws IOException {
         return control(file -> file.putInt(16, state.ordinal()).putInt(48, timeline));
-    }
-
-    /** Writes the end of a replay on timeline 1, as a promotion does. */
-    ArchiveBench replayedUpTo(Lsn end) throws IOException {
-        return followingTimeline(1)
-                .control(file -> file.putLong(136, end.value()).putInt(144, 1));
     }
 
     private ArchiveBench control(Consumer<ByteBuffer> change) throws IOException {

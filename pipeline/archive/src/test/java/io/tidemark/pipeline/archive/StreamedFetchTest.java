@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Mono;
 
 /** archive-get and streamed pieces: which of them it delivers, and when they are a doubt. */
 final class StreamedFetchTest {
@@ -127,28 +129,36 @@ final class StreamedFetchTest {
     }
 
     @Test
-    void standby_getsTheBeginning_andLaterReadsOnlyTheNewPieces() throws IOException {
+    void promotion_getsTheBeginning_andLaterReadsOnlyTheNewPieces() throws IOException {
         stream(first, 0, 8192, HALF);
-        Files.createFile(bench.data.resolve("standby.signal"));
-        assertThat(fetch()).isEqualTo(new Answer.Found("a"));
+        assertThat(fetchForAPromotion()).isEqualTo(new Answer.Found("a"));
 
         bench.offer(ArchiveBench.SEGMENT, bench.fetched());
-        assertThat(fetch()).isEqualTo(new Answer.Absent());
+        assertThat(fetchForAPromotion()).isEqualTo(new Answer.Absent());
 
         damage(0, 8192);
         stream(first, HALF, HALF + 65_536);
-        assertThat(fetch()).isEqualTo(new Answer.Found("a"));
+        assertThat(fetchForAPromotion()).isEqualTo(new Answer.Found("a"));
         assertThat(bench.fetched()).isEqualTo(beginning(HALF + 65_536));
     }
 
     @Test
-    void standby_getsTheBeginningOfOneRepository_whileAnotherIsAway() throws IOException {
+    void promotion_getsTheBeginningOfOneRepository_whileAnotherIsAway() throws IOException {
         bench.required("c", FaultyStore.of(second, Fault.any().fails(new AccessRefused("403", null))));
         stream(first, 0, HALF);
-        Files.createFile(bench.data.resolve("standby.signal"));
 
-        assertThat(fetch()).isEqualTo(new Answer.Found("a"));
+        assertThat(fetchForAPromotion()).isEqualTo(new Answer.Found("a"));
         assertThat(bench.fetched()).isEqualTo(beginning(HALF));
+    }
+
+    private Answer fetchForAPromotion() throws IOException {
+        Files.write(bench.data.resolve("standby.signal"), new byte[0]);
+        Files.write(bench.data.resolve("promote"), new byte[0]);
+        return bench.fetcher()
+                .forStandby(new StandbyOptions(
+                        StandbyOptions.Caller.SERVER, StandbyOptions.WithoutArchive.GO_ON, Mono.empty(), null))
+                .fetch(new FetchRequest(new WalFileName.Segment(NAME), Path.of("pg_wal/RECOVERYXLOG"), null))
+                .block();
     }
 
     @Test

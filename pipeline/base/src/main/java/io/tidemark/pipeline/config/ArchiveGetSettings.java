@@ -7,7 +7,6 @@ import java.time.Duration;
  *
  * @param deadline the longest time that the command takes. If it cannot say by then whether the file exists, it ends with an
  *     exit code that stops recovery
- * @param patience how long the command tries again after a gap in the archive, or on a standby after an unclear answer, before
- *     it reports that
+ * @param patience how long the command tries again after a gap in the archive before it reports that, unless the server is a standby
  */
 public record ArchiveGetSettings(Duration deadline, Duration patience) {}

@@ -10,6 +10,8 @@ public enum Concern {
     WAL_WAITS("archiver", Seen.BY_ALL, "WAL waits to be archived", "check"),
     ARCHIVER_OFF("archive_mode", Seen.BY_ALL, "the primary does not archive", "check"),
     WAL_GIVEN_UP("given-up", Seen.BY_ALL, "WAL was given up, and no later backup is known", "backup"),
+    PROMOTION_WAITS(
+            "promotion", Seen.BY_ALL, "a promotion waits, and can make this standby a primary at any time", "check"),
     PG_WAL_UNREADABLE("pg_wal", Seen.BY_SERVICE, "pg_wal cannot be read", "daemon status"),
     SLOT_FILLS_WAL("slots", Seen.BY_ALL, "a replication slot can fill pg_wal", "check"),
     RECEIVER_STOPPED("slots", Seen.BY_ASKING, "WAL is not streamed", "check"),

@@ -78,6 +78,11 @@ public final class PostmasterPid {
         return line(STATUS_LINE).equals("ready");
     }
 
+    /** Returns whether the start is over. Without {@code hot_standby}, a standby still accepts no connections. */
+    public boolean hasStarted() {
+        return isReady() || isStopping() || line(STATUS_LINE).equals("standby");
+    }
+
     public boolean isStopping() {
         return line(STATUS_LINE).equals("stopping");
     }

@@ -9,15 +9,24 @@ import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.StandbyOptions;
+import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.WalOperations;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.keys.TimeMarks;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.wal.WalFileName;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -28,18 +37,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import reactor.core.publisher.Mono;
 
-/** {@code archive-get %f %p}. {@link HandParser} reads its arguments; the annotations are only for the help. */
+/** {@code archive-get %f %p [%r]}. {@link HandParser} reads its arguments; the annotations are only for the help. */
 @Command(
         name = "archive-get",
         header = "Fetches one WAL file: the restore_command.",
         description = "Fetches one file from the nearest repository that has it; PostgreSQL's restore_command.",
-        footer = {"restore_command = 'tidemark archive-get %%f %%p'"})
+        footer = {"restore_command = 'tidemark archive-get %%f %%p %%r'"})
 public final class ArchiveGetCommand implements Verb {
+    private static final Duration QUESTION_LIMIT = Duration.ofSeconds(10);
+
     @Parameters(index = "0", paramLabel = "%f", description = "The file's name, as PostgreSQL gives it.")
     String file = "";
 
     @Parameters(index = "1", paramLabel = "%p", description = "Where to put it, relative to the data directory.")
     String path = "";
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "%r",
+            description = "For a standby: shows when the replay of a promotion has ended.")
+    String restartPoint = "";
 
     List<String> commandLine = List.of();
 
@@ -51,9 +69,8 @@ public final class ArchiveGetCommand implements Verb {
 
     @Option(
             names = "--standby",
-            description =
-                    "For a streaming standby: if the store does not answer, give up within seconds and let a promotion go on."
-                            + " WAL that only the archive has is then not replayed.")
+            description = "For a streaming standby: if a repository cannot be read, let a promotion go on."
+                    + " WAL that only the archive has is then not replayed.")
     boolean standby;
 
     @Option(
@@ -110,13 +127,72 @@ public final class ArchiveGetCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         NextCall next = new NextCall(context);
-        return next.handOver(commandLine).orElseGet(() -> runHere(context, next));
+        try {
+            return next.handOver(commandLine).orElseGet(() -> runHere(context, next));
+        } catch (UsageError unusable) {
+            if (Files.notExists(context.workingDirectory().resolve("standby.signal"))) {
+                throw unusable;
+            }
+            // For a promotion, a configuration that cannot be used is like a repository that cannot be read.
+            Origin origin = Origin.find(null, context.workingDirectory());
+            WalFetcher fetcher = WalOperations.unconfigured(context, origin, unusable)
+                    .forStandby(standbyOptions(
+                            context, origin, ProcessHandle.current().pid(), null, null));
+            return await(fetcher.fetch(request(origin)).flatMap(ArchiveGetCommand::code));
+        }
+    }
+
+    private StandbyOptions standbyOptions(
+            CommandContext context,
+            Origin origin,
+            long process,
+            @Nullable String connection,
+            @Nullable TimeMarks marks) {
+        return new StandbyOptions(
+                caller(origin, process),
+                standby ? StandbyOptions.WithoutArchive.GO_ON : StandbyOptions.WithoutArchive.WAIT,
+                Mono.usingWhen(
+                                WalOperations.ownServer(context, origin.directory(), connection),
+                                StandbyState::ask,
+                                PostgresConnection::close)
+                        .timeout(QUESTION_LIMIT, context.files())
+                        .onErrorComplete(Exception.class),
+                marks);
+    }
+
+    /** A wrapper in restore_command may name another destination than PostgreSQL does. Blocks. */
+    private StandbyOptions.Caller caller(Origin origin, long process) {
+        try {
+            if (!path.matches(".*RECOVERY(XLOG|HISTORY)")
+                    && RunningServer.run(origin.directory())
+                            .filter(run -> run.hasStarted(process))
+                            .isEmpty()) {
+                return StandbyOptions.Caller.PERSON;
+            }
+        } catch (IOException | RefusedForSafety noServer) {
+            return StandbyOptions.Caller.PERSON;
+        }
+        return restartPoint.matches("0+") ? StandbyOptions.Caller.SERVER_OUTSIDE_REPLAY : StandbyOptions.Caller.SERVER;
+    }
+
+    private static Mono<ExitCode> code(Answer answer) {
+        if (answer instanceof Answer.InDoubt doubt) {
+            return Mono.error(doubt.why());
+        }
+        if (answer instanceof Answer.NotYet) {
+            return Mono.just(ExitCode.ASK_AGAIN);
+        }
+        return Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT);
     }
 
     private ExitCode runHere(CommandContext context, NextCall next) {
         AtomicReference<Asked> asked = new AtomicReference<>();
-        Mono<ExitCode> answer = Mono.defer(() ->
-                answered(context, context.cluster(), Path.of(""), (origin, repositories, fetcher, request) -> {
+        Mono<ExitCode> answer = Mono.defer(() -> answered(
+                context,
+                context.cluster(),
+                Path.of(""),
+                ProcessHandle.current().pid(),
+                (origin, repositories, fetcher, request) -> {
                     asked.set(new Asked(origin, fetcher, request));
                     return fetcher.fetch(request);
                 }));
@@ -153,7 +229,7 @@ public final class ArchiveGetCommand implements Verb {
 
     /** @param workingDirectory of the process that asks */
     public Mono<ExitCode> answered(
-            CommandContext context, ClusterSettings cluster, Path workingDirectory, Fetching fetching) {
+            CommandContext context, ClusterSettings cluster, Path workingDirectory, long process, Fetching fetching) {
         if (isSkipped()) {
             return Mono.just(ExitCode.ABSENT);
         }
@@ -163,11 +239,10 @@ public final class ArchiveGetCommand implements Verb {
                     WalOperations operations = new WalOperations(context, cluster);
                     WalFetcher fetcher = operations
                             .fetcher(origin, repositories)
-                            .forStandby(operations.received(origin), standby ? operations.marks() : null);
+                            .forStandby(
+                                    standbyOptions(context, origin, process, cluster.connection(), operations.marks()));
                     return fetching.fetch(origin, repositories, fetcher, request(origin))
-                            .flatMap(answer -> answer instanceof Answer.InDoubt doubt
-                                    ? Mono.error(doubt.why())
-                                    : Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT));
+                            .flatMap(ArchiveGetCommand::code);
                 });
     }
 

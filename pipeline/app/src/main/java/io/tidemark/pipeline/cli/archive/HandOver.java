@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Gives this process's call to a daemon that has only just started. It runs the same client as the launcher does. */
 final class HandOver {
-    /** The client adds this to the daemon's exit code, unless that is 205. */
+    /** The client adds this to the daemon's exit code, unless that is larger. */
     private static final int TOLD = 100;
 
     private HandOver() {}
@@ -44,12 +44,13 @@ final class HandOver {
     static Optional<ExitCode> answer(Contract contract, int ofClient) {
         return Arrays.stream(ExitCode.values())
                 .filter(code -> isAnswer(contract, code))
-                .filter(code -> ofClient == (code == ExitCode.DOUBT ? code.number() : TOLD + code.number()))
+                .filter(code -> ofClient == (code.number() > TOLD ? code.number() : TOLD + code.number()))
                 .findFirst();
     }
 
     private static boolean isAnswer(Contract contract, ExitCode code) {
-        boolean onlyOfRecovery = code == ExitCode.ABSENT || code == ExitCode.DOUBT;
-        return code == ExitCode.DONE || code.isOfTheTable() && onlyOfRecovery == (contract == Contract.RESTORE_COMMAND);
+        boolean onlyOfRecovery = code == ExitCode.ABSENT || code == ExitCode.DOUBT || code == ExitCode.ASK_AGAIN;
+        return code == ExitCode.DONE
+                || (contract == Contract.RESTORE_COMMAND ? onlyOfRecovery : code.isOfTheTable() && !onlyOfRecovery);
     }
 }

@@ -63,8 +63,11 @@ public final class HandParser {
     public static Invocation archiveGet(String[] args) {
         HandParser parser = new HandParser("archive-get");
         parser.read(args);
-        parser.requireWords(3, "tidemark archive-get %f %p");
         ArchiveGetCommand command = new ArchiveGetCommand();
+        if (parser.positional.size() == 4 && parser.positional.get(3).matches("[0-9A-F]{24}")) {
+            command.restartPoint = parser.positional.remove(3);
+        }
+        parser.requireWords(3, "tidemark archive-get %f %p, and on a standby with %r after them");
         command.file = parser.positional.get(1);
         command.path = parser.positional.get(2);
         command.commandLine = List.of(args);

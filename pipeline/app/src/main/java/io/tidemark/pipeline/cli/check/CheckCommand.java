@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.check;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
+import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.Advice;
@@ -21,8 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import reactor.core.publisher.Mono;
@@ -44,7 +43,6 @@ import reactor.core.publisher.Mono;
             "tidemark check --nagios --timeout 30s"
         })
 public final class CheckCommand implements Verb {
-    private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,4})([smh])");
 
     @Option(
             names = "--timeout",
@@ -101,7 +99,7 @@ public final class CheckCommand implements Verb {
     }
 
     private CheckReport check(CommandContext context, Predicate<Finding> isExpected) {
-        Duration deadline = time(timeout);
+        Duration deadline = DurationOption.read("--timeout", timeout);
         ClusterSettings cluster = context.cluster();
         ExpectedCommand archiveCommand = archiveCommand(context, cluster);
         Instant begun = context.clock().instant();
@@ -179,18 +177,5 @@ public final class CheckCommand implements Verb {
                 words,
                 config < 0 ? null : words.get(config + 1),
                 cluster.name());
-    }
-
-    static Duration time(String text) {
-        Matcher matcher = TIME.matcher(text);
-        if (!matcher.matches()) {
-            throw new UsageError("--timeout: expected a time such as 60s or 5m");
-        }
-        long number = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            default -> Duration.ofHours(number);
-        };
     }
 }

@@ -95,13 +95,14 @@ public enum Contract {
                     DEADLINE,
                     BUG,
                     ABSENT,
-                    DOUBT -> 3;
+                    DOUBT,
+                    ASK_AGAIN -> 3;
         };
     }
 
     private static int forRecovery(ExitCode code) {
         return switch (code) {
-            case DONE, ABSENT -> code.number();
+            case DONE, ABSENT, ASK_AGAIN -> code.number();
             case WARNING,
                     CRITICAL,
                     USAGE,

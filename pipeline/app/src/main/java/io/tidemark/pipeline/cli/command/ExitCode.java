@@ -31,7 +31,9 @@ public enum ExitCode {
     DEADLINE(10, "deadline passed, interrupted"),
     BUG(70, "a bug; the message names the report file"),
     /** PostgreSQL stops its recovery after every code above 125. */
-    DOUBT(205, "archive-get only: in doubt, for any reason");
+    DOUBT(205, "archive-get only: in doubt, for any reason"),
+    /** Not in the table, because only the launcher sees it. */
+    ASK_AGAIN(206, "archive-get only: a promotion waits");
 
     private final int number;
     private final String meaning;
@@ -41,9 +43,9 @@ public enum ExitCode {
         this.meaning = meaning;
     }
 
-    /** Returns whether the code is in the table of docs/reference/exit-codes.md. The other codes are for Nagios. */
+    /** Returns whether the code is in the table of docs/reference/exit-codes.md. The other codes are for Nagios and the launcher. */
     public boolean isOfTheTable() {
-        return this != WARNING && this != CRITICAL;
+        return this != WARNING && this != CRITICAL && this != ASK_AGAIN;
     }
 
     public int number() {

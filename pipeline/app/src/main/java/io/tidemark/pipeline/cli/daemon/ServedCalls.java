@@ -162,7 +162,8 @@ final class ServedCalls implements CallHandler {
         ArchiveGetCommand command = (ArchiveGetCommand) invocation.verb();
 
         ClusterSettings cluster = now.configuration().cluster(options.cluster());
-        return command.answered(now.context(), cluster, call.workingDirectory(), now.recoveries()::fetch)
+        return command.answered(
+                        now.context(), cluster, call.workingDirectory(), call.process(), now.recoveries()::fetch)
                 .onErrorResume(
                         ServedCalls::isAnAnswer,
                         failure -> Mono.fromSupplier(() -> {
@@ -170,7 +171,6 @@ final class ServedCalls implements CallHandler {
                             return ExitCode.of(failure);
                         }))
                 .doOnNext(code -> tell(cluster, command.file(), options, told))
-                .map(code -> new CallOutcome.Ended(
-                        code == ExitCode.DONE || code == ExitCode.ABSENT ? code.number() : ExitCode.DOUBT.number()));
+                .map(code -> new CallOutcome.Ended(Contract.RESTORE_COMMAND.number(code)));
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -9,7 +10,6 @@ import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.RepairOperation;
 import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.repair.RepairReport;
@@ -17,8 +17,6 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,7 +32,6 @@ import picocli.CommandLine.Option;
                         + " delete; objects that the store refuses to delete are listed.",
         footer = {"tidemark repair --dry-run", "tidemark repair --older-than 2h --repository paris"})
 public final class RepairCommand implements Verb {
-    private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,4})([smhd])");
     private static final int SHOWN = 20;
 
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
@@ -56,7 +53,7 @@ public final class RepairCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        Duration age = time("--older-than", olderThan);
+        Duration age = DurationOption.read("--older-than", olderThan);
         RepairOperation repair = new RepairOperation(context, context.cluster());
         long refused = 0;
         for (RepositorySettings settings : context.configuration().repositories(chosen)) {
@@ -68,20 +65,6 @@ public final class RepairCommand implements Verb {
             (json ? List.of(Json.of(done)) : text(done.report())).forEach(out::println);
         }
         return told(refused);
-    }
-
-    static Duration time(String option, String text) {
-        Matcher matcher = TIME.matcher(text);
-        if (!matcher.matches()) {
-            throw new UsageError(option + " '" + Printable.of(text) + "', expected a duration such as 90m, 24h or 7d");
-        }
-        long number = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            default -> Duration.ofDays(number);
-        };
     }
 
     private static ExitCode told(long refused) {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.repository;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.AsOfOption;
@@ -102,7 +103,7 @@ public final class VerifyCommand implements Verb {
         VerifyOperation.Wish wish = new VerifyOperation.Wish(
                 backup == null ? null : new BackupLabel(backup),
                 null,
-                maxTime == null ? null : RepairCommand.time("--max-time", maxTime),
+                maxTime == null ? null : DurationOption.read("--max-time", maxTime),
                 shard == null ? Share.WHOLE : CopyCommand.share(shard),
                 repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO,
                 deep ? VerifyRequest.Digests.ALL : quick ? VerifyRequest.Digests.NONE : VerifyRequest.Digests.SAMPLED);

@@ -100,8 +100,13 @@ record Symptoms(Standing.Cluster cluster, Instant now, Duration patience, Set<St
     private Duration patience(Concern concern) {
         return switch (concern) {
             case NO_BACKUP, BACKUP_OLD, RTO_MISSED, REHEARSAL_OLD -> Duration.ofHours(1);
-            case REPOSITORY_DAMAGED, WAL_MISSING, WAL_GIVEN_UP, CERTIFICATE_EXPIRES, REHEARSAL_FAILED, RPO_MISSED ->
-                Duration.ZERO;
+            case REPOSITORY_DAMAGED,
+                    WAL_MISSING,
+                    WAL_GIVEN_UP,
+                    PROMOTION_WAITS,
+                    CERTIFICATE_EXPIRES,
+                    REHEARSAL_FAILED,
+                    RPO_MISSED -> Duration.ZERO;
             case KEY_UNAVAILABLE, RECEIVER_STOPPED -> Collections.min(List.of(patience, Duration.ofMinutes(2)));
             default -> patience;
         };

@@ -5,7 +5,7 @@ public sealed interface CallOutcome {
     /**
      * The work is done, or has failed for good.
      *
-     * @param code the exit code that the command ends with; see {@code docs/reference/exit-codes.md}. For archive-get it is 0, 1 or 205
+     * @param code the exit code that the command ends with; see {@code docs/reference/exit-codes.md}. For archive-get it is 0, 1, 205 or 206
      */
     record Ended(int code) implements CallOutcome {}
 

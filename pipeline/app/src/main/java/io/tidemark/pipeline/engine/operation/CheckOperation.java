@@ -21,6 +21,7 @@ import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.LockProbe;
+import io.tidemark.pipeline.check.replication.PromotionProbe;
 import io.tidemark.pipeline.check.replication.SlotProbe;
 import io.tidemark.pipeline.check.replication.StandbyProbe;
 import io.tidemark.pipeline.check.replication.SynchronousProbe;
@@ -192,6 +193,12 @@ public final class CheckOperation {
                         context.files()));
         Path dataDirectory = cluster.dataDirectory();
         if (dataDirectory != null) {
+            run.add(
+                    PromotionProbe.NAME,
+                    new PromotionProbe(
+                            cluster.name(),
+                            dataDirectory,
+                            WalOperations.ownServer(context, dataDirectory, cluster.connection())));
             run.add(
                     SpaceProbe.NAME,
                     new SpaceProbe(

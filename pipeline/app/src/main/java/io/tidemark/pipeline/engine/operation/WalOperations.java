@@ -1,33 +1,41 @@
 package io.tidemark.pipeline.engine.operation;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.ServerKeys;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.PushSettings;
-import io.tidemark.pipeline.archive.standby.ReceivedPosition;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.TimeMarks;
+import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.stage.Compress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Builds the archiver and the fetcher of one cluster, each for any number of files. */
@@ -115,13 +123,41 @@ public final class WalOperations {
                 .subscribeOn(context.files());
     }
 
-    /** Emits how much WAL a standby has; empty if it cannot be asked. */
-    public Mono<Lsn> received(Origin origin) {
-        return Mono.defer(() -> ReceivedPosition.of(
-                origin.directory(), () -> context.connection(cluster), context::postgres, context.files()));
+    /**
+     * Connects each subscriber to the server that runs on a data directory of this host. The subscriber closes the session.
+     *
+     * @param connection gives only the role, because it may lead to another node; null for libpq's defaults
+     */
+    public static Mono<PostgresConnection> ownServer(
+            CommandContext context, Path dataDirectory, @Nullable String connection) {
+        return Mono.fromCallable(() -> RunningServer.address(dataDirectory.toAbsolutePath())
+                        .map(own -> ConnectionSettings.of(own, Map.of()).hosts().get(0))
+                        .map(host -> context.connection(connection).forReceiver(host, "tidemark promotion"))
+                        .orElseThrow(() -> new PostgresFailed(
+                                "no server runs on " + dataDirectory, "start it, and run this command on its host")))
+                .subscribeOn(context.files())
+                .flatMap(settings -> context.postgres().connect(settings, SessionMode.SQL));
     }
 
-    /** Returns what {@code archive-get --standby} remembers between its calls. */
+    /** Returns a fetcher whose only repository fails because the configuration cannot be used. */
+    public static WalFetcher unconfigured(CommandContext context, Origin origin, UsageError why) {
+        return new WalFetcher(
+                List.of(new ConfiguredRepository("?", Requirement.REQUIRED, "", Mono.error(why), Mono.error(why))),
+                origin,
+                new ServerKeys(
+                        origin,
+                        TdeSettings.STANDARD,
+                        () -> {
+                            throw why;
+                        },
+                        context.files()),
+                new ArchiveGetSettings(Duration.ofMinutes(1), Duration.ZERO),
+                context.files(),
+                context.random(),
+                context.events());
+    }
+
+    /** Returns what a standby's archive-get remembers between its calls. */
     public TimeMarks marks() {
         return context.keys().memory(events);
     }

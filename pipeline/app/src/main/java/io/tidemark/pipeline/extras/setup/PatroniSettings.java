@@ -35,6 +35,8 @@ public final class PatroniSettings {
         lines.add("  recovery_conf: {restore_command: "
                 + quoted(push.replace(PUSH, " archive-get --standby") + " %f \"%p\"") + "}");
         // Only PostgreSQL reads %% as a percent sign.
+        lines.add("  pre_promote: "
+                + quoted(push.replace(PUSH, " promote --standby --prepare-only").replace("%%", "%")));
         lines.add("  tidemark: {command: "
                 + quoted(push.replace(PUSH, " patroni replica").replace("%%", "%"))
                 + ", keep_data: true, no_leader: true}");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class HandOverTest {
     @Test
     void recovery_takesOnlyFoundAbsentAndDoubt() {
-        assertThat(answers(Contract.RESTORE_COMMAND)).isEqualTo(Map.of(100, 0, 101, 1, 205, 205));
+        assertThat(answers(Contract.RESTORE_COMMAND)).isEqualTo(Map.of(100, 0, 101, 1, 205, 205, 206, 206));
     }
 
     @Test

@@ -39,6 +39,7 @@ final class HandParserTest {
             {"archive-get", "--repository", "a", "f", "--repository=b", "p", "--through", "00000001000000000000000F"},
             {"archive-get", "--through=000000010000000000000017", "--branch", "tidemark.branch", "f", "p"},
             {"archive-get", "--after-timeline", "3", "f", "p"},
+            {"archive-get", "f", "p", "0".repeat(24), "--standby"},
             {"--set", "a=b", "--quiet", "--cluster=c", "archive-get", "f", "p"},
         };
         for (String[] line : lines) {
@@ -65,7 +66,7 @@ final class HandParserTest {
             {"archive-push", "a", "--branch", "f"},
             {"archive-push", "a", "--after-timeline", "3"},
             {"archive-get", "a"},
-            {"archive-get", "a", "b", "c"},
+            {"archive-get", "a", "b", "c", "d"},
             {"archive-get", "a", "b", "--to", "c"},
         };
         for (String[] line : lines) {
@@ -76,6 +77,12 @@ final class HandParserTest {
                     .as(String.join(" ", line))
                     .isInstanceOf(UsageError.class);
         }
+    }
+
+    @Test
+    void thirdArgumentOfArchiveGet_mustBeARestartPoint() {
+        assertThat(catchThrowable(() -> byHand(new String[] {"archive-get", "a", "b", "c"})))
+                .isInstanceOf(UsageError.class);
     }
 
     private static Invocation byHand(String[] line) {

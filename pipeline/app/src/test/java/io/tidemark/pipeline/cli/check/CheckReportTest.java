@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.pipeline.ExpectedOutput;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.Contract;
+import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -135,10 +136,10 @@ final class CheckReportTest {
 
     @Test
     void timeout_isAWholeNumberWithItsUnit() {
-        assertThat(CheckCommand.time("90s")).isEqualTo(Duration.ofSeconds(90));
-        assertThat(CheckCommand.time("5m")).isEqualTo(Duration.ofMinutes(5));
-        assertThatThrownBy(() -> CheckCommand.time("0s")).isInstanceOf(UsageError.class);
-        assertThatThrownBy(() -> CheckCommand.time("5")).isInstanceOf(UsageError.class);
+        assertThat(DurationOption.read("--timeout", "90s")).isEqualTo(Duration.ofSeconds(90));
+        assertThat(DurationOption.read("--timeout", "5m")).isEqualTo(Duration.ofMinutes(5));
+        assertThatThrownBy(() -> DurationOption.read("--timeout", "0s")).isInstanceOf(UsageError.class);
+        assertThatThrownBy(() -> DurationOption.read("--timeout", "5")).isInstanceOf(UsageError.class);
     }
 
     @Test

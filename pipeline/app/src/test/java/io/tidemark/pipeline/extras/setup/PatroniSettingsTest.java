@@ -24,6 +24,7 @@ final class PatroniSettingsTest {
                 .contains(
                         "slots={on={type=physical}}",
                         "restore_command=/usr/bin/tidemark archive-get --standby --config '/etc/a: 5%%.yaml' %f \"%p\"}",
+                        "pre_promote=/usr/bin/tidemark promote --standby --prepare-only --config '/etc/a: 5%.yaml'",
                         "command=/usr/bin/tidemark patroni replica --config '/etc/a: 5%.yaml', keep_data=true",
                         "create_replica_methods=[tidemark], use_pg_rewind=false,",
                         "pg_waldump=/opt/tidemark-waldump");

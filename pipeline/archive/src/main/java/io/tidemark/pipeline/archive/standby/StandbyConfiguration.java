@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive.standby;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.postgres.conninfo.HostAddress;
@@ -11,6 +12,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -23,9 +25,11 @@ public final class StandbyConfiguration {
     /** The message SSLRequest. A server answers it with one byte, before it asks who calls. */
     private static final long SSL_REQUEST = (8L << 32) | 80_877_103;
 
+    private final Path dataDirectory;
     private final Map<String, String> settings;
 
     public StandbyConfiguration(Path dataDirectory) throws IOException {
+        this.dataDirectory = dataDirectory;
         this.settings = ServerConfiguration.ofLastStart(dataDirectory);
     }
 
@@ -34,6 +38,28 @@ public final class StandbyConfiguration {
         return Stream.of("", "_lsn", "_name", "_time", "_xid")
                 .anyMatch(kind ->
                         !settings.getOrDefault("recovery_target" + kind, "").isEmpty());
+    }
+
+    /** Returns whether replay may go on to a later timeline. */
+    public boolean mayFollow(TimelineId timeline) {
+        String wanted = settings.getOrDefault("recovery_target_timeline", "latest");
+        return wanted.equals("latest") || wanted.equals(Long.toString(timeline.number()));
+    }
+
+    /** Returns whether the server can take a request for promotion between two calls, so that no call sees the file {@code promote}. */
+    public boolean streamsOrDelays() {
+        return !settings.getOrDefault("primary_conninfo", "").isEmpty()
+                || settings.getOrDefault("recovery_min_apply_delay", "").matches(".*[1-9].*");
+    }
+
+    /** Returns whether the file exists with which PostgreSQL 15 can be promoted too. */
+    public boolean hasTriggerFile() {
+        String file = settings.getOrDefault("promote_trigger_file", "");
+        return !file.isEmpty() && Files.exists(dataDirectory.resolve(file));
+    }
+
+    public static boolean isUnderPatroni(Path dataDirectory) {
+        return Files.exists(dataDirectory.resolve("patroni.dynamic.json"));
     }
 
     /** Returns whether a server answers where {@code primary_conninfo} leads. As with {@code pg_isready}, no session begins. */

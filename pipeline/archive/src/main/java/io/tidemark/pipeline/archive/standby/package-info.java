@@ -1,6 +1,6 @@
 /**
- * What archive-get learns about a standby, and keeps in its data directory. {@code StandbyNotes} has the answers that its promotion must look at
- * again, {@code PromotionHold} keeps it a standby meanwhile, and {@code StandbyConfiguration} says whether it has a primary to stream from.
+ * What archive-get and {@code promote} learn about a standby. {@code StandbyState} is the server's own answer, {@code StandbyConfiguration} has its
+ * settings, and {@code MissingCommits} says what it lacks of a repository.
  */
 @NullMarked
 package io.tidemark.pipeline.archive.standby;

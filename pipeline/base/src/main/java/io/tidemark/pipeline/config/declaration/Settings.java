@@ -239,8 +239,8 @@ public final class Settings {
             new SettingType.Time("0s", "1d"),
             "5m",
             Disclosure.OPEN,
-            "How long archive-get waits for a segment that is missing although later ones exist. On a standby it waits as long for a"
-                    + " repository that gives no clear answer.",
+            "How long archive-get waits for a segment that is missing although later ones exist. A standby does not wait, and its promotion waits"
+                    + " without a limit.",
             "5m");
 
     public static final Setting<BackupDefaults.Checkpoint> BACKUP_CHECKPOINT = new Setting<>(

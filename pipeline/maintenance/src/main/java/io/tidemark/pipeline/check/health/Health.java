@@ -8,6 +8,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.postgres.ArchiverState;
+import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -119,7 +120,17 @@ public final class Health {
                     "WAL up to " + last + " was given up, and no later backup is known: new commits cannot be restored",
                     "run `tidemark backup` as soon as archiving works");
         }
-        found.otherwise(Verdict.OK, Concern.SLOT_FILLS_WAL, Concern.WAL_GIVEN_UP);
+        PromotionFiles.Wait promotion = directory.promotion();
+        if (promotion != null) {
+            found.fail(
+                    Concern.PROMOTION_WAITS,
+                    FailureKind.POSTGRES,
+                    promotion.stage() == PromotionFiles.Stage.POSSIBLE
+                            ? "the standby waits for the archive, and cannot be asked whether it is being promoted"
+                            : Concern.PROMOTION_WAITS.sentence(),
+                    "its log says why. Restart it before you promote another server, or finish with `tidemark promote`");
+        }
+        found.otherwise(Verdict.OK, Concern.SLOT_FILLS_WAL, Concern.WAL_GIVEN_UP, Concern.PROMOTION_WAITS);
     }
 
     /** It judges by the files that wait, not by the time of the last archived one. */

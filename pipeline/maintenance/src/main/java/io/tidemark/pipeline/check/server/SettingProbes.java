@@ -46,7 +46,7 @@ public final class SettingProbes {
     /** Looks for mistakes in {@code restore_command}, if one is set. Tidemark's restore writes its own. */
     private static List<Finding> restoreCommand(String name, ServerState server) {
         String hint = "`tidemark restore` writes it; for a standby: restore_command = "
-                + "'tidemark archive-get %f \"%p\"', with the path and options of archive_command";
+                + "'tidemark archive-get %f \"%p\" %r', with the path and options of archive_command";
         String command = server.setting(name).orElse("");
         if (command.isBlank()) {
             return List.of(Finding.ok(name, "not set"));

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param archiver whether the primary that runs on the directory archives at all
  * @param slots how many bytes of WAL each replication slot kept at the last checkpoint
  * @param givenUp the last segment that a person has given up since the last backup on this host; null for none
+ * @param promotion the call of archive-get that holds a standby; null for none
  */
 public record WalDirectory(
         WaitingWal waiting,
@@ -36,14 +38,15 @@ public record WalDirectory(
         @Nullable Lsn written,
         ArchiverProcess archiver,
         Map<String, Long> slots,
-        @Nullable WalSegmentName givenUp) {
+        @Nullable WalSegmentName givenUp,
+        PromotionFiles.@Nullable Wait promotion) {
     public WalDirectory {
         slots = Map.copyOf(slots);
     }
 
     /** For a directory whose server cannot be seen. */
     public WalDirectory(WaitingWal waiting, long freeBytes, long sizeBytes, @Nullable Lsn written) {
-        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN, Map.of(), null);
+        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN, Map.of(), null, null);
     }
 
     private static final String READY = ".ready";
@@ -100,7 +103,10 @@ public record WalDirectory(
                 written(dataDirectory, newest == null || size == null ? null : newest.end(size)),
                 ArchiverProcess.of(dataDirectory, Path.of("/proc")),
                 SlotFiles.retainedBytes(dataDirectory),
-                givenUp.pollLast());
+                givenUp.pollLast(),
+                Files.exists(dataDirectory.resolve("standby.signal"))
+                        ? new PromotionFiles(dataDirectory).waiting().orElse(null)
+                        : null);
     }
 
     /** Returns up to where the server takes its WAL for archived; null if that is not known. */

@@ -231,7 +231,7 @@ final class ServerPlan {
         }
         if (request.destination().standby() != null) {
             StandbyPlan standby = new StandbyPlan(request.destination().standby(), draft);
-            settings.addAll(standby.settings(request, command, stop));
+            settings.addAll(standby.settings(request, command + " %r", stop));
             notes.addAll(standby.notes());
         } else {
             settings.addAll(

@@ -1,0 +1,33 @@
+package io.tidemark.pipeline.archive.standby;
+
+import io.tidemark.crypto.postgres.Lsn;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a promotion could lose commits of one repository.
+ *
+ * @param words a sentence for people
+ * @param reach the end of the repository's WAL; {@link Lsn#INVALID} if it is not known whether the standby lacks anything
+ * @param latest the time of the latest missing commit that was read; null if none was
+ */
+public record Lack(String words, Lsn reach, @Nullable Instant latest) {
+    public static Lack unknown(String words) {
+        return new Lack(words, Lsn.INVALID, null);
+    }
+
+    /** Returns whether the repository was seen to have more than the standby. {@code --standby} excuses only the other lacks. */
+    public boolean isSeen() {
+        return reach.isValid();
+    }
+
+    public static String words(List<Lack> lacks) {
+        return lacks.stream().map(Lack::words).collect(Collectors.joining("; "));
+    }
+
+    public static Lsn reach(List<Lack> lacks) {
+        return lacks.stream().map(Lack::reach).max(Lsn::compareTo).orElse(Lsn.INVALID);
+    }
+}

@@ -1,0 +1,181 @@
+package io.tidemark.pipeline.archive.standby;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static java.util.Objects.requireNonNullElse;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.wal.RmgrId;
+import io.tidemark.pipeline.wal.WalPageHeader;
+import io.tidemark.pipeline.wal.WalReader;
+import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.XactData;
+import io.tidemark.sinks.ObjectStore;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for commits after a standby's position in one repository. The names of objects say how far the WAL reaches, and need no key. WAL that
+ * cannot be read may have commits. A prepared transaction counts as one. For one search, on a thread that may wait.
+ */
+public final class MissingCommits {
+    private final String repository;
+    private final SystemIdentifier system;
+    private final WalSegmentSize size;
+    private final Lsn position;
+    private final Map<TimelineId, Lsn> ends = new TreeMap<>();
+    private volatile Lsn reach = Lsn.INVALID;
+    private int segmentsToCount;
+    private long count;
+    private boolean isCountComplete = true;
+    private @Nullable Instant latest;
+
+    /** @param segmentsToCount how many segments are read from the first commit on */
+    public MissingCommits(
+            String repository, SystemIdentifier system, WalSegmentSize size, Lsn position, int segmentsToCount) {
+        this.repository = "repository \"" + repository + "\"";
+        this.system = system;
+        this.size = size;
+        this.position = position;
+        this.segmentsToCount = segmentsToCount;
+    }
+
+    /** Returns whether there is later WAL. Pieces are listed first, because they are deleted when their segment has been archived. */
+    public boolean list(ObjectStore store, TimelinePath path) {
+        for (TimelinePath.Leg leg : path.legs()) {
+            Lsn left = requireNonNullElse(leg.end(), LogSpan.END);
+            if (!left.isAfter(position)) {
+                continue;
+            }
+            WalSegmentName first = WalSegmentName.of(leg.timeline(), position, size);
+            String pieces = ObjectNames.streamPrefix(system) + leg.timeline() + "/";
+            Lsn end = await(store.list(pieces, pieces + first.start(size).hex16())
+                    .mapNotNull(object -> StreamedSegments.pieceOf(object.name()))
+                    .map(piece -> piece.end())
+                    .concatWith(store.list(
+                                    ObjectNames.walPrefix(system, leg.timeline()), ObjectNames.runPrefix(system, first))
+                            .mapNotNull(object -> ObjectNames.archivedSegment(object.name()))
+                            .filter(name -> name.fits(size))
+                            .map(name -> name.end(size)))
+                    .reduce(position, BinaryOperator.maxBy(Lsn::compareTo)));
+            if (end.isAfter(position)) {
+                reach = Collections.min(List.of(end, left));
+                ends.put(leg.timeline(), reach);
+            }
+        }
+        return reach.isValid();
+    }
+
+    /** Reads the listed WAL. Empty if it has no commit. Fails if a part of it is missing or cannot be read. */
+    public Optional<Lack> read(SealedObjects objects, TimelinePath path) {
+        Lsn from = position;
+        for (Map.Entry<TimelineId, Lsn> leg : ends.entrySet()) {
+            Stretch stretch = new Stretch(objects, path, leg.getKey(), from, leg.getValue());
+            // A commit may begin in the segment before.
+            if (!stretch.readFrom(from) && count == 0 && !stretch.readFrom(from.plus(-size.bytes())) && count == 0) {
+                throw new IntegrityFailed("the record at " + from + " was not found");
+            }
+            from = leg.getValue();
+        }
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(new Lack(
+                        repository + " has " + (isCountComplete ? "" : "at least ") + count
+                                + (count == 1 ? " commit" : " commits") + " after " + position
+                                + (latest == null || !isCountComplete ? "" : ", up to " + latest),
+                        reach,
+                        latest));
+    }
+
+    /** Returns what is known after the search has failed. May be called from any thread. */
+    public Lack after(Throwable failure) {
+        String what = reach.isValid()
+                ? " has WAL from " + position + " to " + reach + ", which cannot be read: "
+                : " cannot be read: ";
+        return new Lack(repository + what + SystemWords.of(failure), reach, null);
+    }
+
+    /** The WAL of one timeline between two positions. */
+    private final class Stretch {
+        private final SealedObjects objects;
+        private final TimelinePath path;
+        private final TimelineId timeline;
+        private final Lsn from;
+        private final Lsn to;
+        private boolean hasFirstRecord;
+
+        Stretch(SealedObjects objects, TimelinePath path, TimelineId timeline, Lsn from, Lsn to) {
+            this.objects = objects;
+            this.path = path;
+            this.timeline = timeline;
+            this.from = from;
+            this.to = to;
+        }
+
+        /** Reads from the segment with this position on, and returns whether that was early enough to see the first record. */
+        boolean readFrom(Lsn begin) {
+            StoredSegments stored = new StoredSegments(objects, system).withStreamed(size);
+            WalReader reader = new WalReader(segment(begin), path.history(), this::add);
+            for (Lsn at = begin.alignedDown(size.bytes()); at.isBefore(to); at = at.plus(size.bytes())) {
+                if (count > 0 && (--segmentsToCount <= 0 || reader.end().isPresent())) {
+                    isCountComplete = false;
+                    return true;
+                }
+                if (reader.end().isPresent()) {
+                    throw new IntegrityFailed(reader.finish().why());
+                }
+                awaitDone(Buffers.each(stored.content(segment(at), size), buffer -> reader.feed(buffer.nioBuffer())));
+            }
+            // Zeros stand for a missing piece too, and look like the end of the WAL.
+            WalSegmentName last = segment(to.plus(-1));
+            Lsn covered = await(new StreamedSegments(objects, system).coverWithin(last, size))
+                    .end();
+            if (covered.isBefore(to) && await(stored.find(last)).isStreamed()) {
+                throw new IntegrityFailed("the streamed WAL after " + covered + " is missing");
+            }
+            return hasFirstRecord;
+        }
+
+        private WalSegmentName segment(Lsn at) {
+            return Collections.min(List.of(path.segmentAt(at, size), WalSegmentName.of(timeline, at, size)));
+        }
+
+        private void add(WalRecord record) {
+            hasFirstRecord |= !record.start().lsn().isAfter(from.plus(WalPageHeader.LONG_BYTES));
+            if (record.end().isAfter(from)
+                    && record.start().lsn().isBefore(to)
+                    && record.resourceManager().equals(RmgrId.XACT)) {
+                MainData data = MainData.of(record);
+                if (data instanceof XactData.Commit commit) {
+                    latest = commit.completion().time();
+                }
+                // A record that is too long to be read is most likely a commit.
+                count += data instanceof XactData.Commit
+                                || data instanceof XactData.Prepare
+                                || !(data instanceof XactData)
+                        ? 1
+                        : 0;
+            }
+        }
+    }
+}

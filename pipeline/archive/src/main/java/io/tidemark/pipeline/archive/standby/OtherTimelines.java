@@ -1,0 +1,44 @@
+package io.tidemark.pipeline.archive.standby;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNullElse;
+
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.Commits;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Lets {@code promote} recognise a standby that has missed a failover: it is past the fork, or its settings hold it on its timeline. */
+public final class OtherTimelines {
+    private OtherTimelines() {}
+
+    /** A timeline whose commits have ended before those of the standby's was a trial or a mistake, and does not count. Blocks. */
+    public static Optional<Lack> newerThan(StandbyState state, TimelinePath path, String repository, ArchivedLog log) {
+        if (!await(StoredHistory.timelinesAfter(log.objects(), log.system(), path.timeline())
+                .hasElements())) {
+            return Optional.empty();
+        }
+        Instant own = requireNonNullElse(state.lastCommit(), Instant.EPOCH);
+        for (LogSpan span : await(log.spans())) {
+            int order = span.timeline().compareTo(path.timeline());
+            Instant last = order < 0
+                    ? own
+                    : Commits.last(log, span).map(Map.Entry::getValue).orElse(own);
+            if (order > 0 && last.isAfter(own)) {
+                return Optional.of(new Lack(
+                        "repository \"" + repository + "\" has commits up to " + last + " on timeline "
+                                + span.timeline().number() + ", which this standby cannot follow",
+                        LogSpan.END,
+                        last));
+            }
+            own = Collections.max(List.of(own, last));
+        }
+        return Optional.empty();
+    }
+}
