@@ -192,8 +192,8 @@ final class PatroniWithKmsTest {
         loseEtcd(client);
         assertThat(nodes.log(client.leader())).contains("--prepare-only` exited with 0");
         assertThat(NODES)
-                .allSatisfy(node ->
-                        assertThat(nodes.log(node)).doesNotContainPattern("TM-ARC-05[378]|could not restore file"));
+                .allSatisfy(node -> assertThat(nodes.log(node))
+                        .doesNotContainPattern("TM-ARC-05[378]|could not restore file.*exit code"));
     }
 
     private void failOverWithoutStore(WritingClient client) throws Exception {

@@ -33,9 +33,11 @@ public record ServiceView(Standing standing, String metrics, String page) {
     }
 
     private static boolean hasLooked(Standing.Cluster cluster) {
+        // The RPO is not watched on a standby.
+        WalDirectory wal = cluster.wal().directory();
         return cluster.keys() != null
-                && cluster.unstored() != null
-                && (cluster.wal().directory() != null || cluster.wal().problem() != null)
+                && (cluster.unstored() != null || (wal != null && wal.promotion() != null))
+                && (wal != null || cluster.wal().problem() != null)
                 && cluster.repositories().stream().allMatch(one -> one.surveyed() != null || one.problem() != null);
     }
 

@@ -64,7 +64,8 @@ final class Standings {
                 Lsn.parse("0/9000000"),
                 ArchiverProcess.RUNS,
                 Map.of("tidemark", 32L << 20),
-                null, null);
+                null,
+                null);
         Standing.Cluster cluster = new Standing.Cluster(
                 new ClusterSettings("main", null, null, null, null),
                 new Standing.Wal(directory, null, 160 << 20, 1048576.0),

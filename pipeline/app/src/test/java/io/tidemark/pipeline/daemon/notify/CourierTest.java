@@ -138,7 +138,8 @@ final class CourierTest {
                 null,
                 ArchiverProcess.RUNS,
                 Map.of(),
-                null, null);
+                null,
+                null);
         return new Standing(
                 now,
                 now,
