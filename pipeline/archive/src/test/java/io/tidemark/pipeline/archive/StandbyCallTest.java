@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -218,6 +219,18 @@ final class StandbyCallTest {
         wal.commit(1001, Instant.now().plusSeconds(1));
         stream();
         assertThat(afterReplay()).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void smartShutdown_doesNotEndTheWait() throws IOException {
+        commit();
+        assertThat(afterReplay()).isEqualTo(NOT_YET);
+
+        canBeAsked = false;
+        Path pid = bench.data.resolve("postmaster.pid");
+        Files.writeString(pid, Files.readString(pid).replace("ready", "stopping"));
+        Files.setLastModifiedTime(pid, FileTime.from(Instant.now().plusSeconds(60)));
+        assertThat(afterReplay()).isEqualTo(NOT_YET);
     }
 
     @Test

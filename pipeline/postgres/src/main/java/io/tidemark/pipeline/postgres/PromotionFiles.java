@@ -86,11 +86,15 @@ public record PromotionFiles(Path dataDirectory) {
         }
     }
 
+    /** A shutdown writes {@code postmaster.pid} again, and replay goes on while a smart one waits for its sessions. */
     private boolean isOfThisRun(String file) {
         try {
-            return Files.getLastModifiedTime(dataDirectory.resolve(file))
-                            .compareTo(Files.getLastModifiedTime(dataDirectory.resolve(PostmasterPid.NAME)))
-                    >= 0;
+            Instant written =
+                    Files.getLastModifiedTime(dataDirectory.resolve(file)).toInstant();
+            Instant changed = Files.getLastModifiedTime(dataDirectory.resolve(PostmasterPid.NAME))
+                    .toInstant();
+            PostmasterPid server = PostmasterPid.read(dataDirectory);
+            return !written.isBefore(server.isStopping() ? server.started().orElse(changed) : changed);
         } catch (IOException missing) {
             return false;
         }

@@ -171,15 +171,6 @@ public final class MemoryDirectory
         return make(markOf(subject), KeysEvent.SAVING_NOT_WRITTEN);
     }
 
-    @Override
-    public void unmark(String subject) {
-        try {
-            Files.deleteIfExists(markOf(subject));
-        } catch (IOException | RuntimeException left) {
-            // Readers of marks ignore old ones.
-        }
-    }
-
     private Path markOf(String subject) {
         return directory.resolve(key("mark", subject));
     }

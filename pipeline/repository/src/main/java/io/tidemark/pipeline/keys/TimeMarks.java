@@ -11,6 +11,4 @@ public interface TimeMarks {
 
     /** Sets a mark to the present time, and returns whether that was possible. */
     boolean mark(String subject);
-
-    void unmark(String subject);
 }

@@ -40,11 +40,6 @@ public record FetchRequest(
                 new WalFileName.Segment(segment), otherDestination, through, branch, streamed, branchPoints);
     }
 
-    /** Returns the request of the same server for another file. */
-    public FetchRequest forFile(WalFileName other) {
-        return new FetchRequest(other, destination, through, branch, streamed, branchPoints);
-    }
-
     /** Returns whether the restore has seen the whole segment in a repository, on this timeline or another one. */
     public boolean isPlanned() {
         WalSegmentName last = through;
