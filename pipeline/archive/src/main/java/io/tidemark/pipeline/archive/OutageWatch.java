@@ -8,8 +8,6 @@ import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -29,6 +27,7 @@ record OutageWatch(
     private static final Duration FOR_A_STORE = Duration.ofSeconds(5);
     static final Duration FOR_A_KEY = Duration.ofSeconds(10);
     private static final Duration OUTAGE_COUNTS = Duration.ofSeconds(20);
+    private static final long MOST_EXTRA_SECONDS = 60;
     private static final String KEY = "key";
 
     /** Returns how long to wait for a key. Blocks. */
@@ -36,10 +35,9 @@ record OutageWatch(
         return isAway(KEY) ? BRIEFLY : extended(FOR_A_KEY);
     }
 
+    /** Returns a limit with a quarter of the time that was waited, so that a store or a key server that is only slow gets its chance. */
     Duration extended(Duration limit) {
-        return waited == null
-                ? limit
-                : Collections.min(List.of(limit.plus(waited.dividedBy(4)), limit.multipliedBy(12)));
+        return waited == null ? limit : limit.plusSeconds(Math.min(waited.toSeconds() / 4, MOST_EXTRA_SECONDS));
     }
 
     /** Remembers that a key was not available, if the failure says so. Blocks. */
