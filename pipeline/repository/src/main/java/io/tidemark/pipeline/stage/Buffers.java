@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.util.context.Context;
 
 /**
@@ -37,6 +38,36 @@ public final class Buffers {
     /** Does the same for an array. */
     public static Flux<ByteBuf> of(byte[] bytes) {
         return of(ByteBuffer.wrap(bytes));
+    }
+
+    /**
+     * Returns the same buffers, given, on a thread of the scheduler. Use this instead of {@code publishOn}: after a cancellation, that operator may
+     * keep the buffers in its queue, or discard one of them twice.
+     */
+    public static Flux<ByteBuf> on(Scheduler scheduler, Flux<ByteBuf> content) {
+        return MachineFlux.on(scheduler, content, Unchanged::new);
+    }
+
+    private static final class Unchanged implements ByteMachine {
+        private final PassingBuffer passing = new PassingBuffer();
+
+        @Override
+        public void offer(ByteBuf input) {
+            passing.hold(input);
+        }
+
+        @Override
+        public void end() {}
+
+        @Override
+        public @Nullable ByteBuf poll() {
+            return passing.take();
+        }
+
+        @Override
+        public void close() {
+            passing.release();
+        }
     }
 
     /**

@@ -57,7 +57,6 @@ public final class DurableFile {
         void run() throws IOException;
     }
 
-    private static final int PREFETCH = 4;
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(1 << 16);
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -102,7 +101,7 @@ public final class DurableFile {
     public Mono<Void> write(Flux<ByteBuf> content, Zeros zeros) {
         return Mono.usingWhen(
                         Mono.fromCallable(this::create),
-                        file -> Buffers.each(content.publishOn(files, PREFETCH), buffer -> append(file, buffer, zeros))
+                        file -> Buffers.each(Buffers.on(files, content), buffer -> append(file, buffer, zeros))
                                 .then(Mono.fromRunnable(() -> publish(file))),
                         file -> Mono.empty(),
                         (file, error) -> abandon(file),

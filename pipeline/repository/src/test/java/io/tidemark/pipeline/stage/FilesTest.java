@@ -3,18 +3,25 @@ package io.tidemark.pipeline.stage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -121,5 +128,24 @@ final class FilesTest {
         try (Stream<Path> found = Files.list(directory)) {
             return found.map(file -> file.getFileName().toString()).sorted().toList();
         }
+    }
+
+    @Test
+    void write_thatIsCancelledAtAnyMoment_releasesEachBufferOnce(@TempDir Path place) {
+        ExecutorService threads = Executors.newFixedThreadPool(2);
+        Scheduler pool = Schedulers.fromExecutor(threads, /* trampoline= */ true);
+        List<ByteBuf> made = new ArrayList<>();
+        for (int round = 0; round < 200; round++) {
+            CompletableFuture<FluxSink<ByteBuf>> source = new CompletableFuture<>();
+            Disposable writing = new DurableFile(place.resolve("file"), "part" + round, pool)
+                    .write(Flux.create(source::complete))
+                    .subscribe();
+            made.add(Unpooled.wrappedBuffer(new byte[8]).retain());
+            source.join().next(made.get(round));
+            writing.dispose();
+        }
+        Schedulers.fromExecutorService(threads).disposeGracefully().block();
+
+        assertThat(made).extracting(ByteBuf::refCnt).containsOnly(1);
     }
 }

@@ -26,7 +26,6 @@ import reactor.core.scheduler.Scheduler;
  * have the bytes as the repository has them: encrypted, and authenticated each time that they are used.
  */
 final class KeptRanges {
-    private static final int BUFFERS_AHEAD = 4;
 
     private final Scheduler files;
     private volatile @Nullable Path directory;
@@ -61,8 +60,7 @@ final class KeptRanges {
     private Mono<Void> keep(Flux<ByteBuf> content, Path file) {
         return Mono.using(
                 () -> new Part(file),
-                part -> Buffers.each(content.publishOn(files, BUFFERS_AHEAD), part::write)
-                        .then(Mono.fromRunnable(part::publish)),
+                part -> Buffers.each(Buffers.on(files, content), part::write).then(Mono.fromRunnable(part::publish)),
                 Part::close);
     }
 

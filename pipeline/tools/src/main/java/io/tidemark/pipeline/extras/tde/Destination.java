@@ -85,12 +85,11 @@ public interface Destination {
 
     /** See {@link #stream}. */
     record ToStream(PrintStream out, Scheduler files) implements Destination {
-        private static final int BUFFERS_AHEAD = 4;
 
         @Override
         public Mono<Void> write(Flux<ByteBuf> content) {
             return Buffers.drained(content)
-                    .then(Buffers.each(content.publishOn(files, BUFFERS_AHEAD), this::print))
+                    .then(Buffers.each(Buffers.on(files, content), this::print))
                     .onErrorMap(
                             UncheckedIOException.class,
                             e -> new StoreFailed("cannot read the input: " + e.getCause(), e.getCause()));
