@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The steps of the situations that {@link PromotionTest} lists. */
 final class PromotionSituations {
@@ -205,22 +207,103 @@ final class PromotionSituations {
     }
 
     static void pastTheFork(FailoverLab lab) throws Exception {
-        Node b = lab.standby(STRICT);
-        Node c = lab.standby(STRICT);
-        b.cutOff();
-        lab.rows(2);
-        c.isStandbyWith(2);
-        lab.primary.stopAtOnce();
-        b.ask().isPrimaryWith(0);
-        try (Connection session = b.server().connect()) {
-            Cluster.archiveEverything(session);
-        }
+        Node c = missesAFailover(lab, 2);
         assertThat(c.promote(REFUSED, "--standby")).contains("on timeline 2, which this standby cannot follow");
         lab.storeAway();
         c.ask().waitsWith(2);
         lab.storeBack();
         c.isPrimaryWith(2);
         assertThat(c.value("SELECT pg_walfile_name(pg_current_wal_lsn())")).startsWith("00000003");
+    }
+
+    static void pastTheForkWhileARepositoryIsAway(FailoverLab lab) throws Exception {
+        Node c = missesAFailover(lab, 2);
+        lab.configure("repository:\n", "repository:\n  far: { directory: " + lab.cluster.directory() + "/gone }\n");
+        assertThat(c.promote(REFUSED, "--standby")).contains("which this standby cannot follow");
+        assertThat(c.promote(0, "--force")).contains("\"far\" cannot be read", "which this standby cannot follow");
+    }
+
+    static void damagedHistory(FailoverLab lab) throws Exception {
+        Node c = missesAFailover(lab, 0);
+        try (Stream<Path> files = Files.walk(lab.cluster.repository("local"))) {
+            Files.write(
+                    files.filter(file -> file.endsWith("00000002.history"))
+                            .findAny()
+                            .orElseThrow(),
+                    new byte[200]);
+        }
+        assertThat(c.promote(REFUSED, "--standby", "--prepare-only"))
+                .contains("timeline 2, whose history cannot be read");
+    }
+
+    /** Returns a paused standby that has this many rows more than the one that was promoted. */
+    private static Node missesAFailover(FailoverLab lab, int rows) throws Exception {
+        Node b = lab.standby(STRICT);
+        Node c = lab.standby(STRICT);
+        b.cutOff();
+        lab.rows(rows);
+        c.isStandbyWith(rows);
+        c.pause();
+        lab.primary.stopAtOnce();
+        b.ask().isPrimaryWith(0);
+        try (Connection session = b.server().connect()) {
+            Cluster.archiveEverything(session);
+        }
+        return c;
+    }
+
+    static void commitDuringThePromotion(FailoverLab lab) throws Exception {
+        Node b = lab.standby(STRICT);
+        Path held = b.server().dataDirectory().resolve("held");
+        b.standby.set("recovery_end_command", "touch held; while [ -e held ]; do sleep 0.1; done");
+        CompletableFuture<String> said = CompletableFuture.supplyAsync(() -> b.promote(4));
+        Cluster.await(b.server(), () -> Files.exists(held), "its replay has ended");
+        lab.rows(1);
+        lab.archive();
+        Files.delete(held);
+        assertThat(said.get()).contains("is promoted, but", "has 1 commit after");
+        b.isPrimaryWith(0);
+    }
+
+    static void delayThatTheRoleCannotLift(FailoverLab lab) throws Exception {
+        lab.useRoleWithoutPrivileges();
+        Node b = endsReplayEarly(lab);
+        assertThat(b.run("promote").said()).contains("is not promoted", "as a superuser");
+        assertThat(b.promote(0, "--force")).contains("given up", "has 2 commits");
+        b.isPrimaryWith(1);
+    }
+
+    static void workInTheDataDirectory(FailoverLab lab) throws Exception {
+        Node b = lab.standby(STRICT);
+        b.cutOff();
+        lab.receive();
+        lab.rows(10);
+        lab.storeAway();
+        Files.delete(Files.createFile(b.server().dataDirectory().resolve("notes.txt")));
+        b.awaitAPoll();
+        lab.storeBack();
+        b.standby.sql("ALTER SYSTEM RESET synchronous_standby_names");
+        b.ask().isPrimaryWith(10);
+    }
+
+    /** Only a server with pg_tde needs the key. It has it in its memory, and could not start again. */
+    static void principalKeyIsAway(FailoverLab lab, int missed) throws Exception {
+        Node b = lab.standby(LENIENT);
+        lab.receive();
+        lab.rows(1);
+        b.isStandbyWith(1);
+        b.cutOff();
+        lab.rows(missed);
+        lab.primary.stopAtOnce();
+        if (lab.cluster.isEncrypted()) {
+            lab.cluster.hideKeyRing();
+        }
+        b.ask();
+        if (lab.cluster.isEncrypted() && missed > 0) {
+            b.waitsWith(1);
+            lab.cluster.showKeyRing();
+        }
+        b.isPrimaryWith(1 + missed);
     }
 
     /** The server takes the request, and removes the file "promote", before it asks the archive. */

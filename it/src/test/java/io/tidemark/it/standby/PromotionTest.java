@@ -54,6 +54,17 @@ final class PromotionTest {
                         row("a demoted leader", PromotionSituations::demotedLeader),
                         row("a second standby in a partition", PromotionSituations::secondStandbyInAPartition),
                         row("a standby past the fork", PromotionSituations::pastTheFork),
+                        row(
+                                "past the fork, and a repository is away",
+                                PromotionSituations::pastTheForkWhileARepositoryIsAway),
+                        row("a damaged history file", PromotionSituations::damagedHistory),
+                        row("a commit during the promotion", PromotionSituations::commitDuringThePromotion),
+                        row("a delay that the role cannot lift", PromotionSituations::delayThatTheRoleCannotLift),
+                        row("work in the data directory", PromotionSituations::workInTheDataDirectory),
+                        row("no principal key, and all commits", lab -> PromotionSituations.principalKeyIsAway(lab, 0)),
+                        row(
+                                "no principal key, and a commit is missing",
+                                lab -> PromotionSituations.principalKeyIsAway(lab, 1)),
                         row("a silent stream, and no store", PromotionSituations::silentStreamAndStoreAway),
                         row("a silent stream, and a plain role", PromotionSituations::silentStreamAndPlainRole),
                         row("a server that cannot be asked", PromotionSituations::serverThatCannotBeAsked),

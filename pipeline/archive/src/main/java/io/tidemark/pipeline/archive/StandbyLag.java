@@ -21,7 +21,6 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -33,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -112,26 +112,33 @@ final class StandbyLag {
         return store.list(ObjectNames.walPrefix(origin.system()) + timeline)
                 .concatWith(store.list(ObjectNames.streamPrefix(origin.system()) + timeline + "/"))
                 .next()
-                .map(any -> new Lack(
-                        "repository \"" + repository.name() + "\" has timeline " + timeline.number()
-                                + ", whose history cannot be read",
-                        LogSpan.END,
-                        null));
+                .map(any -> Lack.ofHistory(repository.name(), timeline));
     }
 
-    /** Looks for a later timeline that the standby cannot follow, and whose commits are newer than its own. Then production has gone on there. */
-    List<Lack> elsewhere(StandbyState state) {
-        return inEach(repository -> watched(
-                        repository,
-                        watch.limited(repository, keyLimit)
-                                .use(opened -> sequential(() -> OtherTimelines.newerThan(
-                                                state,
-                                                path(state.replayed(), opened.objects()),
-                                                repository.name(),
-                                                new ArchivedLog(
-                                                        opened.objects(), origin.system(), origin.segmentSize()))
-                                        .orElse(null))))
-                .onErrorResume(Exception.class, why -> Mono.just(unreadable(repository, why))));
+    /**
+     * Looks for a later timeline on which production may have gone on, and that the standby cannot follow.
+     *
+     * @param known the result of {@link #after}. Repositories that could not be read are not reported again
+     */
+    List<Lack> elsewhere(StandbyState state, List<Lack> known) {
+        long unread = known.stream().filter(lack -> !lack.isSeen()).count();
+        return unread == questions.required().size()
+                ? List.of()
+                : inEach(repository -> watched(
+                                repository,
+                                watch.limited(repository, keyLimit)
+                                        .use(opened -> sequential(() -> OtherTimelines.newerThan(
+                                                        state,
+                                                        path(state.replayed(), opened.objects()),
+                                                        repository.name(),
+                                                        new ArchivedLog(
+                                                                opened.objects(),
+                                                                origin.system(),
+                                                                origin.segmentSize()))
+                                                .orElse(null))))
+                        .onErrorResume(
+                                Exception.class,
+                                why -> unread > 0 ? Mono.empty() : Mono.just(unreadable(repository, why))));
     }
 
     private static Lack unreadable(ConfiguredRepository repository, Throwable why) {
@@ -148,12 +155,20 @@ final class StandbyLag {
     }
 
     /**
-     * Returns the way that replay takes. A history that cannot be read leads nowhere, and is judged when the server asks for it. Source:
+     * Returns the timelines that replay follows. A history that cannot be read leads nowhere, and is judged when the server asks for it. Source:
      * PostgreSQL 17, {@code rescanLatestTimeLine} (xlogrecovery.c).
      */
     private TimelinePath path(Lsn replayed, @Nullable SealedObjects objects) throws IOException {
         LocalHistories local = LocalHistories.in(origin.directory());
         List<TimelineHistory> histories = new ArrayList<>(local.after(TimelineId.FIRST));
+        if (!origin.isStandby() && !histories.isEmpty()) {
+            // The server has been promoted. Its own new timeline would hide the rest of the old one.
+            List<TimelineHistory.Ancestor> ancestors = Collections.max(
+                            histories, Comparator.comparing(TimelineHistory::timeline))
+                    .ancestors();
+            TimelineId left = ancestors.get(ancestors.size() - 1).timeline();
+            return TimelinePath.of(local.sound(left).orElse(TimelineHistory.none(left)));
+        }
         // pg_control can name an earlier timeline for minutes, but the server has a file of the one that it replays.
         Lsn last = replayed.plus(-1);
         TimelineId own = histories.stream()

@@ -51,19 +51,26 @@ final class StandbyRound {
 
     /** Delivers the file if a repository has all of it. */
     Answer complete() {
-        return noted(await(questions.askAll(request, repository -> {
-            Mono<Answer> asking = questions.ask(watch.limited(repository, keyLimit), request, target, unfinished);
-            return questions
-                    .orDoubt(repository, watch.during(repository, Mono.firstWithSignal(asking, silence())))
-                    .map(answer -> {
-                        if (answer instanceof Answer.InDoubt doubt
-                                && !questions.required().contains(repository)) {
-                            questions.events().report(ArchiveEvent.about(ArchiveEvent.IN_DOUBT, request, doubt));
-                            return new Answer.Absent();
-                        }
-                        return answer;
-                    });
-        })));
+        return noted(await(questions.askAll(
+                request,
+                repository -> watched(
+                                repository,
+                                questions.ask(watch.limited(repository, keyLimit), request, target, unfinished))
+                        .defaultIfEmpty(new Answer.Absent()))));
+    }
+
+    /** Empty if an optional repository is in doubt, which is only logged. */
+    private Mono<Answer> watched(ConfiguredRepository repository, Mono<Answer> asking) {
+        return questions
+                .orDoubt(repository, watch.during(repository, Mono.firstWithSignal(asking, silence())))
+                .filter(answer -> {
+                    if (answer instanceof Answer.InDoubt doubt
+                            && !questions.required().contains(repository)) {
+                        questions.events().report(ArchiveEvent.about(ArchiveEvent.IN_DOUBT, request, doubt));
+                        return false;
+                    }
+                    return true;
+                });
     }
 
     private Mono<Answer> silence() {
@@ -85,10 +92,16 @@ final class StandbyRound {
                     return segment;
                 })
                 .subscribeOn(questions.files());
-        Mono<Answer> delivering = unfinished.deliver(request, found -> mark.then(target.apply(found)));
-        return noted(await(questions
-                .orDoubt(unfinished.source(), watch.during(unfinished.source(), delivering))
-                .defaultIfEmpty(new Answer.Absent())));
+        Mono<Answer> delivering = unfinished
+                .deliver(request, found -> mark.then(target.apply(found)))
+                .defaultIfEmpty(new Answer.Absent());
+        for (; unfinished.end().isPresent(); unfinished.dropLongest()) {
+            Optional<Answer> answer = awaitOptional(watched(unfinished.source(), delivering));
+            if (answer.isPresent()) {
+                return noted(answer.get());
+            }
+        }
+        return new Answer.Absent();
     }
 
     /** Returns how much WAL the server has without the repositories, at least and at most. The two differ if its file cannot be decrypted. */
@@ -99,11 +112,10 @@ final class StandbyRound {
         if (file == null || !told.isBefore(segment.end(size))) {
             return new Bounds(told, told);
         }
-        return awaitOptional(own.end(segment).onErrorComplete(Exception.class))
-                .map(read -> Collections.max(List.of(told, read)))
-                .or(() -> Optional.of(told).filter(any -> state.received().isValid()))
-                .map(end -> new Bounds(end, end))
-                .orElse(new Bounds(told, segment.start(size).plus(OwnWal.lengthWithoutZeros(file))));
+        Optional<Lsn> read = awaitOptional(own.end(segment).onErrorComplete(Exception.class));
+        Lsn least = Collections.max(List.of(told, read.orElse(told)));
+        boolean isExact = read.isPresent() || state.received().isValid();
+        return new Bounds(least, isExact ? least : segment.start(size).plus(OwnWal.lengthWithoutZeros(file)));
     }
 
     record Bounds(Lsn least, Lsn most) {}

@@ -54,6 +54,11 @@ final class UnfinishedSegment {
         return best().map(Offer::repository).orElse(questions.repositories().get(0));
     }
 
+    /** Forgets the longest beginning, so that the next one is tried. */
+    void dropLongest() {
+        best().ifPresent(offers::remove);
+    }
+
     private Optional<Offer> best() {
         return offers.stream().max(Comparator.comparing(offer -> offer.cover().end()));
     }

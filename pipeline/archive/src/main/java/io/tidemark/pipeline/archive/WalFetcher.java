@@ -210,9 +210,9 @@ public final class WalFetcher {
         return lag().after(replayed, replayed, segmentsToCount);
     }
 
-    /** Returns what they have on timelines that it cannot follow. Blocks. */
-    public List<Lack> lacksElsewhere(StandbyState state) {
-        return lag().elsewhere(state);
+    /** Returns what the required repositories have on timelines that a standby cannot follow. See {@link StandbyLag#elsewhere}. Blocks. */
+    public List<Lack> lacksElsewhere(StandbyState state, List<Lack> known) {
+        return lag().elsewhere(state, known);
     }
 
     private StandbyLag lag() {

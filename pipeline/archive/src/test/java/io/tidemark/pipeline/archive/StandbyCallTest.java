@@ -151,6 +151,23 @@ final class StandbyCallTest {
     }
 
     @Test
+    void damagedPieceOfAnOptionalRepository_doesNotHideThoseOfTheRequiredOne() {
+        commit();
+        MemoryStore other = new MemoryStore("memory:b");
+        bench.optional("b", other);
+        other.plant(
+                ObjectNames.streamPiece(
+                                bench.system,
+                                NAME.timeline(),
+                                wal.start(),
+                                wal.position().plus(64))
+                        .value(),
+                new byte[200]);
+
+        assertThat(ask(SEGMENT)).isEqualTo(new Answer.Found("a"));
+    }
+
+    @Test
     void outage_doesNotExcuseACommitThatWasSeen() throws IOException {
         withoutArchive = StandbyOptions.WithoutArchive.GO_ON;
         commit();

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.archive;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
@@ -64,7 +65,7 @@ public final class HandParser {
         HandParser parser = new HandParser("archive-get");
         parser.read(args);
         ArchiveGetCommand command = new ArchiveGetCommand();
-        if (parser.positional.size() == 4 && parser.positional.get(3).matches("[0-9A-F]{24}")) {
+        if (parser.positional.size() == 4 && WalSegmentName.isName(parser.positional.get(3))) {
             command.restartPoint = parser.positional.remove(3);
         }
         parser.requireWords(3, "tidemark archive-get %f %p, and on a standby with %r after them");

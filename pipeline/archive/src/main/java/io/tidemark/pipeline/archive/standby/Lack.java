@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.archive.standby;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,6 +18,14 @@ import org.jspecify.annotations.Nullable;
 public record Lack(String words, Lsn reach, @Nullable Instant latest) {
     public static Lack unknown(String words) {
         return new Lack(words, Lsn.INVALID, null);
+    }
+
+    public static Lack ofHistory(String repository, TimelineId timeline) {
+        return new Lack(
+                "repository \"" + repository + "\" has timeline " + timeline.number()
+                        + ", whose history cannot be read",
+                LogSpan.END,
+                null);
     }
 
     /** Returns whether the repository was seen to have more than the standby. {@code --standby} excuses only the other lacks. */

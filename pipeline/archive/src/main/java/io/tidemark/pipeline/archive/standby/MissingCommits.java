@@ -107,7 +107,7 @@ public final class MissingCommits {
                         latest));
     }
 
-    /** Returns what is known after the search has failed. May be called from any thread. */
+    /** Returns the lack for a search that has failed, with the WAL that it has listed so far. May be called from any thread. */
     public Lack after(Throwable failure) {
         String what = reach.isValid()
                 ? " has WAL from " + position + " to " + reach + ", which cannot be read: "

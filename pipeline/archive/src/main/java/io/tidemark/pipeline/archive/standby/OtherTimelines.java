@@ -1,10 +1,14 @@
 package io.tidemark.pipeline.archive.standby;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNullElse;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.Commits;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -20,9 +24,16 @@ public final class OtherTimelines {
 
     /** A timeline whose commits have ended before those of the standby's was a trial or a mistake, and does not count. Blocks. */
     public static Optional<Lack> newerThan(StandbyState state, TimelinePath path, String repository, ArchivedLog log) {
-        if (!await(StoredHistory.timelinesAfter(log.objects(), log.system(), path.timeline())
-                .hasElements())) {
+        List<TimelineId> later = awaitList(StoredHistory.timelinesAfter(log.objects(), log.system(), path.timeline()));
+        if (later.isEmpty()) {
             return Optional.empty();
+        }
+        for (TimelineId timeline : later) {
+            if (awaitOptional(StoredHistory.orNone(log.objects(), log.system(), timeline)
+                            .onErrorComplete(Unreadable::isAboutOneObject))
+                    .isEmpty()) {
+                return Optional.of(Lack.ofHistory(repository, timeline));
+            }
         }
         Instant own = requireNonNullElse(state.lastCommit(), Instant.EPOCH);
         for (LogSpan span : await(log.spans())) {

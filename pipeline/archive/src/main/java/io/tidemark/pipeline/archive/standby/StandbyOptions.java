@@ -18,7 +18,7 @@ public record StandbyOptions(
     public static final StandbyOptions NONE =
             new StandbyOptions(Caller.PERSON, WithoutArchive.WAIT, Mono.empty(), null);
 
-    /** Who calls. */
+    /** The program that has called archive-get. */
     public enum Caller {
         /** A person or another program, such as pg_rewind. The answer ends no recovery. */
         PERSON,

@@ -9,11 +9,14 @@ import io.tidemark.pipeline.archive.standby.Lack;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
+import io.tidemark.pipeline.archive.standby.StandbyState;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -34,6 +37,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /** Lets the standby on this host replay the last commit of the required repositories, and then promotes it. A refusal leaves a running standby. */
@@ -99,6 +103,7 @@ public final class Promotion {
                 }
                 if (!order.onlyPrepares()) {
                     promote(server);
+                    givenUp = lostAfterAll(server, givenUp);
                 }
                 return result(server, givenUp);
             }
@@ -142,21 +147,21 @@ public final class Promotion {
         if (Lack.reach(lacks).isValid()) {
             if (!hasReplayEnded) {
                 progress.accept("the standby must replay more: " + Lack.words(lacks));
-                server.liftPauseAndDelay();
-                lacks = catchUp(server, Lack.reach(lacks));
+                lacks = lift(server) ? catchUp(server, Lack.reach(lacks)) : lacks;
             }
             lacks = Lack.reach(lacks).isValid() ? lacks(server, SEGMENTS_TO_COUNT) : lacks;
         }
         String way = hasReplayEnded
                 ? "restart the standby, because an earlier promotion has ended its replay"
                 : "stop the old primary, and read in the standby's log why it gets or replays no WAL";
-        if (lacks.isEmpty()) {
-            lacks = archive.lacksElsewhere(server.state());
+        StandbyState state = server.state();
+        boolean isBehind = !lacks.isEmpty() && state.replayed().isBefore(seen);
+        List<Lack> elsewhere = archive.lacksElsewhere(state, lacks);
+        if (Lack.reach(elsewhere).isValid()) {
             way = "promote a standby of that timeline, or restore this one with --delta --standby";
-            seen = Lsn.INVALID;
         }
-        boolean isBehind =
-                Lack.reach(lacks).isValid() || server.state().replayed().isBefore(seen);
+        lacks = Stream.concat(lacks.stream(), elsewhere.stream()).toList();
+        isBehind |= Lack.reach(lacks).isValid();
         if (lacks.isEmpty() || order.isForced() || (!isBehind && order.withoutArchive() == WithoutArchive.GO_ON)) {
             return lacks;
         }
@@ -164,6 +169,40 @@ public final class Promotion {
                 "the standby is not promoted, because that could lose commits: " + Lack.words(lacks),
                 (Lack.reach(lacks).isValid() ? way : "bring the repository back") + ". "
                         + ShownCommand.of("promote", "--force") + " gives these commits up");
+    }
+
+    /** Returns whether pause and delay are lifted. Only {@code --force} goes on if they are not. */
+    private boolean lift(ReplayControl server) throws IOException {
+        try {
+            server.liftPauseAndDelay();
+            return true;
+        } catch (PostgresFailed refused) {
+            if (!order.isForced()) {
+                throw refused;
+            }
+            progress.accept("this role cannot lift the pause or the delay");
+            return false;
+        }
+    }
+
+    /** Compares once more, because the promotion itself replays WAL, and because an old primary may have archived more meanwhile. */
+    private List<Lack> lostAfterAll(ReplayControl server, List<Lack> givenUp) {
+        List<Lack> lacks = lacks(server, SEGMENTS_TO_COUNT);
+        if (!order.isForced() && lacks.stream().anyMatch(lack -> lack.latest() != null)) {
+            throw new IntegrityFailed(
+                    "the standby is promoted, but " + Lack.words(lacks),
+                    "stop the old primary, which has gone on writing. `tidemark check` names the restore that has these commits");
+        }
+        // Commits that were counted before have been counted again, unless they are on another timeline.
+        boolean isRecounted = lacks.stream().allMatch(Lack::isSeen);
+        return Stream.concat(
+                        lacks.stream().filter(lack -> lack.latest() != null || (lack.isSeen() && order.isForced())),
+                        givenUp.stream()
+                                .filter(lack -> !isRecounted
+                                        || !lack.isSeen()
+                                        || lack.reach().equals(LogSpan.END)))
+                .distinct()
+                .toList();
     }
 
     private List<Lack> lacks(ReplayControl server, int segmentsToCount) {
@@ -179,7 +218,8 @@ public final class Promotion {
         Instant woken = moved;
         while (now().isBefore(moved.plus(order.timeout()))) {
             pause();
-            Lsn next = server.state().replayed();
+            StandbyState state = server.state();
+            Lsn next = state.replayed();
             boolean standsStill = next.equals(replayed);
             if (!next.equals(compared) && (standsStill || !next.isBefore(reach))) {
                 compared = next;
@@ -194,7 +234,7 @@ public final class Promotion {
                 woken = now();
                 replayed = next;
             } else if (now().isAfter(woken.plus(BETWEEN_WAKES))
-                    && server.state().received().isBefore(newest)) {
+                    && state.received().isBefore(newest)) {
                 server.wake();
                 woken = now();
             }

@@ -1,4 +1,4 @@
-/** {@code tidemark promote}. Start with {@code Promotion}; {@code ReplayControl} does what is done to the server. */
+/** {@code tidemark promote}. Start with {@code Promotion}; {@code ReplayControl} sends the statements and signals. */
 @NullMarked
 package io.tidemark.pipeline.engine.operation.promotion;
 
