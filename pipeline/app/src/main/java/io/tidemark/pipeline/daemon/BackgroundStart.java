@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -108,7 +108,7 @@ public final class BackgroundStart {
     public boolean awaitAnswer(Scheduler timer) {
         for (int look = 0; look < MOST_LOOKS && isOnItsWay(); look++) {
             try {
-                if (DaemonClient.ask(places.get(0), List.of(Reception.DAEMON, Reception.PING), Told.nobody())
+                if (DaemonClient.ask(places.get(0), List.of(Reception.DAEMON, Reception.PING), CallerOutput.nobody())
                         .isPresent()) {
                     return true;
                 }

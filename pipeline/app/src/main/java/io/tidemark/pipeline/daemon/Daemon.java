@@ -3,7 +3,7 @@ package io.tidemark.pipeline.daemon;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.socket.Listener;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
@@ -247,7 +247,7 @@ public final class Daemon {
     private void tellAlive() {
         try {
             Optional<CallOutcome> answer =
-                    DaemonClient.ask(setup.place(), List.of(Reception.DAEMON, Reception.PING), Told.nobody());
+                    DaemonClient.ask(setup.place(), List.of(Reception.DAEMON, Reception.PING), CallerOutput.nobody());
             if (answer.filter(CallOutcome.Ended.class::isInstance).isPresent()) {
                 systemd.alive();
             }

@@ -5,7 +5,7 @@ import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallHandler;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.CallerView;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.json.Json;
 import java.io.IOException;
@@ -63,17 +63,17 @@ final class Reception implements CallHandler {
     }
 
     @Override
-    public Mono<CallOutcome> handle(Call call, Told told) {
+    public Mono<CallOutcome> handle(Call call, CallerOutput output) {
         if (!call.arguments().isEmpty() && call.arguments().get(0).equals(DAEMON)) {
-            return about(call.arguments(), told);
+            return about(call.arguments(), output);
         }
-        return Mono.defer(() -> checked(call, told))
+        return Mono.defer(() -> checked(call, output))
                 .onErrorResume(
                         failure -> Mono.just(new CallOutcome.Declined("the daemon failed: " + SystemWords.of(failure))))
                 .doOnNext(count::add);
     }
 
-    private Mono<CallOutcome> checked(Call call, Told told) {
+    private Mono<CallOutcome> checked(Call call, CallerOutput output) {
         if (installation.isReplacedBy(call.installation())) {
             return giveWay("a newer installation has replaced the daemon's");
         }
@@ -86,7 +86,7 @@ final class Reception implements CallHandler {
         }
         return Mono.using(
                 () -> servers.called(call.workingDirectory()),
-                busy -> work.handle(call, told),
+                busy -> work.handle(call, output),
                 ServedServers.Busy::close);
     }
 
@@ -113,7 +113,7 @@ final class Reception implements CallHandler {
         }
     }
 
-    private Mono<CallOutcome> about(List<String> question, Told told) {
+    private Mono<CallOutcome> about(List<String> question, CallerOutput output) {
         String what = question.size() > 1 ? question.get(1) : "";
         boolean more = question.size() > 2;
         return switch (what) {
@@ -128,10 +128,10 @@ final class Reception implements CallHandler {
                     List<StatusReport.Status> all =
                             reports.stream().map(StatusReport::now).toList();
                     if (more) {
-                        told.print(Json.joined(
+                        output.print(Json.joined(
                                 all.stream().map(StatusReport.Status::json).toList()));
                     } else {
-                        all.forEach(one -> one.text().forEach(told::print));
+                        all.forEach(one -> one.text().forEach(output::print));
                     }
                     return new CallOutcome.Ended(0);
                 });

@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class RunningDaemon {
 
     private boolean ask(List<String> question, Consumer<String> printed) {
         for (SocketPlace place : places) {
-            Optional<CallOutcome> answer = DaemonClient.ask(place, question, new Told() {
+            Optional<CallOutcome> answer = DaemonClient.ask(place, question, new CallerOutput() {
                 @Override
                 public void say(String line) {}
 

@@ -340,7 +340,7 @@ public final class CommandContext {
                 : new RepositoryAccess(
                         keysets(cluster),
                         cpu(),
-                        () -> new SegmentDecryption(() -> principalKeys(cluster, cluster.dataDirectory())));
+                        () -> new SegmentDecryption(() -> principalKeys(cluster, cluster.dataDirectory()).orNone()));
         return access.witnessedBy(
                 name -> new DamageRecorder(name, clock(), () -> events(cluster), () -> recordsDamage, cpu()));
     }

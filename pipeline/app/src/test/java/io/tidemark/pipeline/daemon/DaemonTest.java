@@ -11,7 +11,7 @@ import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -72,7 +72,7 @@ final class DaemonTest {
         }
 
         @Override
-        public Mono<CallOutcome> handle(Call call, Told told) {
+        public Mono<CallOutcome> handle(Call call, CallerOutput output) {
             return Mono.just(new CallOutcome.Ended(0));
         }
 
@@ -152,7 +152,7 @@ final class DaemonTest {
 
     private Optional<CallOutcome> ask(SocketPlace where, String... question) {
         printed.clear();
-        return DaemonClient.ask(where, List.of(question), new Told() {
+        return DaemonClient.ask(where, List.of(question), new CallerOutput() {
             @Override
             public void say(String line) {
                 printed.add("error: " + line);

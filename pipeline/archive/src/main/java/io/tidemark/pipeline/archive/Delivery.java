@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.archive;
 
+import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicLong;
+import io.netty.buffer.Unpooled;
+import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -37,15 +41,7 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Writes a file from a repository to the place that PostgreSQL has asked for. No other class of archive-get writes into the
- * data directory. On its way a file passes these steps:
- * <ol>
- * <li>A segment of an earlier timeline is cut where the server's timeline has left it: see {@link BranchPoints}.
- * <li>{@link ReplayRewriting} changes the WAL of a restored copy, where its tablespaces or its principal key are not those of
- * the origin.
- * <li>WAL for a server that encrypts is encrypted as the server's own pg_tde would have done it, by the ranges in this data
- * directory. So no plaintext lies in the pg_wal of such a server.
- * <li>{@link DurableFile} writes the file under a temporary name, and renames it when it is whole.
- * </ol>
+ * data directory.
  */
 final class Delivery {
     /**
@@ -93,8 +89,7 @@ final class Delivery {
      *
      * @param admission decides, when the file has been written, whether it may still be put at its destination
      */
-    Mono<Void> write(FoundFile stored, FetchRequest request, Admission admission) {
-        FoundFile found = untilBranchPoint(stored, request);
+    Mono<Void> write(FoundFile found, FetchRequest request, Admission admission) {
         return Mono.defer(() -> {
                     DurableFile file = destination(
                             request,
@@ -104,24 +99,35 @@ final class Delivery {
                             admission);
                     return rewriting.write(
                             request.file(),
-                            found.plaintext(),
-                            rewritten -> writeInto(file, content(request.file(), rewritten, found)));
+                            rewrite -> out(found, request, rewrite, file));
                 })
                 .onErrorMap(Delivery::isOfTheDestination, error -> notWritten(request, error))
                 .then(reported(found, request));
     }
 
     /** Writes a segment that PostgreSQL has not asked for yet, and does not make it durable. Fails if it is too early for that. */
-    Mono<Void> writeAhead(FoundFile stored, FetchRequest request) {
-        FoundFile found = untilBranchPoint(stored, request);
+    Mono<Void> writeAhead(FoundFile found, FetchRequest request) {
         return Mono.defer(() -> {
                     DurableFile file = destination(request, Synchronising.BY_ITS_READER, Admission.always());
                     return rewriting.writeAhead(
                             request.file().segment().orElseThrow(),
-                            found.plaintext(),
-                            rewritten -> writeInto(file, content(request.file(), rewritten, found)));
+                            rewrite -> out(found, request, rewrite, file));
                 })
                 .then(reported(found, request));
+    }
+
+    /**
+     * A segment out.
+     *
+     * @param rewrite changes the WAL of a restored copy, where its tablespaces or its principal key are not those of the origin
+     */
+    private Mono<Void> out(FoundFile found, FetchRequest request, UnaryOperator<Flux<ByteBuf>> rewrite, DurableFile file) {
+        // WalFileReader gets, decrypts, expands and checks the file, in whichever form the repository has it.
+        return Flux.defer(found.plaintext())
+                .transform(wal -> cutAtBranchPoint(wal, request))
+                .transform(rewrite)
+                .transform(wal -> encryptForServer(wal, request, found))
+                .as(wal -> writeInto(file, wal));
     }
 
     private Mono<Void> writeInto(DurableFile file, Flux<ByteBuf> content) {
@@ -139,13 +145,30 @@ final class Delivery {
                 : Zeros.WRITTEN;
     }
 
-    private FoundFile untilBranchPoint(FoundFile found, FetchRequest request) {
-        WalSegmentSize size = origin.segmentSize();
-        return request.branchPoints()
-                .endIn(request.file(), size)
-                .map(end ->
-                        found.endingAt(request.file().segment().orElseThrow().start(size), end))
-                .orElse(found);
+    /** Gives zeros from where the server's timeline has left that of the segment. The object is still read to its end, which proves its bytes. */
+    private Flux<ByteBuf> cutAtBranchPoint(Flux<ByteBuf> wal, FetchRequest request) {
+        return branchPoint(request)
+                .map(end -> Flux.defer(() -> {
+                    Lsn start = request.file().segment().orElseThrow().start(origin.segmentSize());
+                    AtomicLong left = new AtomicLong(end.distanceFrom(start));
+                    return wal.map(bytes -> keeping(bytes, left.getAndAdd(-bytes.readableBytes())));
+                }))
+                .orElse(wal);
+    }
+
+    private Optional<Lsn> branchPoint(FetchRequest request) {
+        return request.branchPoints().endIn(request.file(), origin.segmentSize());
+    }
+
+    /** @param bytes given, and perhaps shared, so they are not changed */
+    private static ByteBuf keeping(ByteBuf bytes, long count) {
+        if (count >= bytes.readableBytes()) {
+            return bytes;
+        }
+        byte[] cut = new byte[bytes.readableBytes()];
+        bytes.getBytes(bytes.readerIndex(), cut, 0, (int) Math.max(0, count));
+        bytes.release();
+        return Unpooled.wrappedBuffer(cut);
     }
 
     private Mono<Void> reported(FoundFile found, FetchRequest request) {
@@ -190,22 +213,23 @@ final class Delivery {
     }
 
     /**
-     * Returns the bytes for pg_wal, given: encrypted where this server encrypts the segment.
+     * Returns the bytes for pg_wal, given. They are encrypted as the server's own pg_tde would have done it, by the ranges in this data directory.
      *
      * @param plaintext of the file, given
      * @param found says where an unfinished segment ends
      */
-    private Flux<ByteBuf> content(WalFileName file, Supplier<Flux<ByteBuf>> plaintext, FoundFile found) {
+    private Flux<ByteBuf> encryptForServer(Flux<ByteBuf> plaintext, FetchRequest request, FoundFile found) {
+ WalFileName file = request.file();
         if (file instanceof WalFileName.Segment segment) {
-            Lsn written = requireNonNullElse(found.writtenEnd(), segment.name().end(origin.segmentSize()));
+            Lsn stored = requireNonNullElse(found.writtenEnd(), segment.name().end(origin.segmentSize()));
+Lsn written = branchPoint(request).filter(stored::isAfter).orElse(stored);
             // The keys are fetched when the first byte has come: a standby asks every few seconds for a segment that is
             // not there yet.
             return plaintext
-                    .get()
                     .switchOnFirst((first, all) -> first.hasValue()
                             ? encrypted(
                                     segment.name(),
-                                    cipher -> cipher.writtenUpTo(written).close(all),
+                                    cipher -> cipher.writtenUpTo(written).encrypt(all),
                                     all)
                             : all);
         }
@@ -213,10 +237,10 @@ final class Delivery {
                 ? encrypted(
                         partial.name(),
                         cipher -> found.history()
-                                .flatMap(known -> WrittenEnd.of(partial.name(), known, plaintext.get()))
-                                .flatMapMany(end -> cipher.writtenUpTo(end).close(plaintext.get())),
-                        Flux.defer(plaintext))
-                : plaintext.get();
+                                .flatMap(known -> WrittenEnd.of(partial.name(), known, plaintext))
+                                .flatMapMany(end -> cipher.writtenUpTo(end).encrypt(plaintext)),
+                        plaintext)
+                : plaintext;
     }
 
     private Flux<ByteBuf> encrypted(WalSegmentName segment, Encryption encryption, Flux<ByteBuf> plain) {

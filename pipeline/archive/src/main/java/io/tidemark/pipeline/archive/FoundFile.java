@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  * @param object that holds the file
  * @param plaintext the file's bytes, given; they are proved to be right only when the flux has completed
  * @param history of the file's timeline
- * @param writtenEnd where the WAL ends in a segment that was streamed or cut; null for other files
+ * @param writtenEnd where the WAL ends in a segment that was streamed; null for other files
  */
 record FoundFile(
         String repository,
@@ -51,28 +51,5 @@ record FoundFile(
         return new FoundFile(repository, object, other, history, writtenEnd);
     }
 
-    /**
-     * Returns this segment with zeros from a position on. The object is still read to its end, which proves its bytes.
-     *
-     * @param start of the segment
-     */
-    FoundFile endingAt(Lsn start, Lsn end) {
-        Supplier<Flux<ByteBuf>> cut = () -> Flux.defer(() -> {
-            AtomicLong left = new AtomicLong(end.distanceFrom(start));
-            return plaintext.get().map(bytes -> keeping(bytes, left.getAndAdd(-bytes.readableBytes())));
-        });
-        return new FoundFile(
-                repository, object, cut, history, writtenEnd == null || end.isBefore(writtenEnd) ? end : writtenEnd);
-    }
 
-    /** @param bytes given, and perhaps shared, so they are not changed */
-    private static ByteBuf keeping(ByteBuf bytes, long count) {
-        if (count >= bytes.readableBytes()) {
-            return bytes;
-        }
-        byte[] cut = new byte[bytes.readableBytes()];
-        bytes.getBytes(bytes.readerIndex(), cut, 0, (int) Math.max(0, count));
-        bytes.release();
-        return Unpooled.wrappedBuffer(cut);
-    }
 }

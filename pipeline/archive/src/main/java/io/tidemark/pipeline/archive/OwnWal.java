@@ -80,7 +80,7 @@ final class OwnWal {
         }
         Flux<ByteBuf> found = new FileSource(file, files).bytes();
         WalRangeTable ranges = keys.ranges();
-        return ranges == null ? found : new WalCipherStage(ranges, segment, origin.segmentSize()).open(found);
+        return ranges == null ? found : new WalCipherStage(ranges, segment, origin.segmentSize()).decrypt(found);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive;
 
+import java.util.function.UnaryOperator;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -62,26 +63,24 @@ final class ReplayRewriting {
     /**
      * Has a file written, after rewriting it if necessary.
      *
-     * @param plaintext of the file, given; read anew for each attempt
-     * @param writing writes the file, and leaves nothing behind if it fails. It is called again if a record in the segment
+     * @param writing writes the file through the stage that it gets, and leaves nothing behind if it fails. It is called again if a record in the segment
      *     needs the principal key, or creates a tablespace whose place has to be looked at. Few segments have such records, so
      *     the first attempt does without both
      */
     Mono<Void> write(
             WalFileName file,
-            Supplier<Flux<ByteBuf>> plaintext,
-            Function<Supplier<Flux<ByteBuf>>, Mono<Void>> writing) {
+            Function<UnaryOperator<Flux<ByteBuf>>, Mono<Void>> writing) {
         if (!(file instanceof WalFileName.Segment segment)) {
-            return writing.apply(plaintext);
+            return writing.apply(UnaryOperator.identity());
         }
         return Mono.fromCallable(() -> asked(segment.name().timeline()))
                 .subscribeOn(files)
                 .flatMap(asked -> {
                     if (asked.isNothing()) {
-                        return writing.apply(plaintext);
+                        return writing.apply(UnaryOperator.identity());
                     }
                     Function<ReplayRules, Mono<Void>> attempt =
-                            rules -> attempt(rules, () -> writing.apply(rewritten(segment.name(), plaintext, rules)));
+                            rules -> attempt(rules, () -> writing.apply(stage(segment.name(), rules)));
                     ReplayRewrite keys = asked.keys();
                     return keys == null
                             ? attempt.apply(asked.rulesWithoutKey())
@@ -101,12 +100,11 @@ final class ReplayRewriting {
      */
     Mono<Void> writeAhead(
             WalSegmentName segment,
-            Supplier<Flux<ByteBuf>> plaintext,
-            Function<Supplier<Flux<ByteBuf>>, Mono<Void>> writing) {
+            Function<UnaryOperator<Flux<ByteBuf>>, Mono<Void>> writing) {
         return Mono.fromCallable(() -> asked(segment.timeline()))
                 .subscribeOn(files)
                 .flatMap(asked -> writing.apply(
-                        asked.isNothing() ? plaintext : rewritten(segment, plaintext, asked.rulesWithoutKey())));
+                        asked.isNothing() ? UnaryOperator.identity() : stage(segment, asked.rulesWithoutKey())));
     }
 
     /** Reads small files of the data directory. Blocks. */
@@ -159,10 +157,9 @@ final class ReplayRewriting {
         };
     }
 
-    private static Supplier<Flux<ByteBuf>> rewritten(
-            WalSegmentName segment, Supplier<Flux<ByteBuf>> plaintext, ReplayRules rules) {
-        RewriteWal rewrite = new RewriteWal(out -> new SegmentRewriter(segment, rules, out));
-        return () -> rewrite.apply(plaintext.get());
+    private static UnaryOperator<Flux<ByteBuf>> stage(
+            WalSegmentName segment, ReplayRules rules) {
+return new RewriteWal(out -> new SegmentRewriter(segment, rules, out))::apply;
     }
 
     private Mono<Void> withKey(ReplayRewrite asked, Function<CopyKey, Mono<Void>> use) {

@@ -51,33 +51,31 @@ final class RepositoryPush {
     private Mono<Void> underItsName() {
         return Mono.defer(this::name)
                 .flatMap(name -> repository.objects().put(name, file.body()))
-                .map(this::settle)
-                // settle() returns what is still to do, and that runs after this line. So instead() sees only errors of
-                // put(),
-                // which refuses the file itself, and never the conflict with a stored file that settle() reports.
-                .onErrorResume(IntegrityFailed.class, this::instead)
-                .flatMap(next -> next);
+                .onErrorResume(IntegrityFailed.class, refused -> instead(refused).then(Mono.empty()))
+                .flatMap(this::settle);
     }
 
     /**
      * Looks for another way to deal with a file that was refused. The last segment of a timeline may be stored as a partial
-     * one, and a damaged history file may be passed over if the repository has the history. Emits the refusal if there is no
+     * one, and a damaged history file may be passed over if the repository has the history. Fails with the refusal if there is no
      * other way.
      */
-    private Mono<Mono<Void>> instead(IntegrityFailed refused) {
-        Mono<Mono<Void>> otherwise = Mono.empty();
+    private Mono<Void> instead(IntegrityFailed refused) {
         Supplier<PreparedFile> unfinished = file.unfinished();
         LeftTimeline left = file.left();
         if (file.name() instanceof WalFileName.Segment segment && unfinished != null && left != null) {
-            otherwise = left.inside(segment.name(), repository).map(end -> unfinished(unfinished.get(), end));
-        } else if (file.name() instanceof WalFileName.History history) {
-            otherwise = StoredHistory.orNone(repository.objects(), system, history.timeline())
-                    .filter(known -> !known.ancestors().isEmpty())
-                    .map(known -> Mono.fromRunnable(() -> events.report(
-                            event(ArchiveEvent.HISTORY_KNOWN, ObjectNames.history(system, history.timeline()))
-                                    .with("why", SystemWords.of(refused)))));
+            return left.inside(segment.name(), repository).switchIfEmpty(Mono.error(refused)).flatMap(end -> unfinished(unfinished.get(), end));
         }
-        return otherwise.defaultIfEmpty(Mono.error(refused));
+        if (file.name() instanceof WalFileName.History history) {
+            return StoredHistory.orNone(repository.objects(), system, history.timeline())
+                    .filter(known -> !known.ancestors().isEmpty())
+                    .switchIfEmpty(Mono.error(refused))
+                    .doOnNext(known -> events.report(
+                            event(ArchiveEvent.HISTORY_KNOWN, ObjectNames.history(system, history.timeline()))
+                                    .with("why", SystemWords.of(refused))))
+                    .then();
+        }
+        return Mono.error(refused);
     }
 
     private Mono<Void> unfinished(PreparedFile partial, Lsn end) {

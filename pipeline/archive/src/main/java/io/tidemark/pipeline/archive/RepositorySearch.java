@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.archive;
 
+import io.tidemark.pipeline.catalog.segments.WalFileReader;
+import io.tidemark.pipeline.tde.SegmentDecryption;
+import io.tidemark.pipeline.tde.EncryptedWal;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
@@ -33,11 +36,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Looks for one file in one repository, and has it delivered. It tries the normal name first, then the other names under which
- * the file may be stored, then streamed pieces, then the normal name again: a push or a conversion may have stored the file meanwhile. If the file is
+ * Looks for one file in one repository, and has it delivered. {@link WalFileReader} knows its forms. If the file is
  * not found, {@link AbsenceProof} decides whether it is absent.
  */
-final class RepositorySearch {
+final class RepositorySearch implements WalFileReader.Receiver {
 
     /** Limit for objects that belong to one file. Normally there are one or two. */
     private static final int MAX_FORMS = 1000;
@@ -106,8 +108,8 @@ final class RepositorySearch {
 
     /** Looks for the file without a proof of absence. Empty if the file was not found; it may still exist. */
     Mono<Answer> deliverIfFound() {
-        if (request.file() instanceof WalFileName.Partial partial) {
-            return deliverPartial(partial);
+        if (request.file() instanceof WalFileName.Partial) {
+            return answer(reader().readPartial());
         }
         ObjectName normal = normalName();
         if (request.file() instanceof WalFileName.Segment segment
@@ -119,31 +121,37 @@ final class RepositorySearch {
         if (chosen.isPresent()) {
             return deliverOfBranch(normal, chosen.get());
         }
-        return deliverFrom(normal)
-                .switchIfEmpty(Mono.defer(() -> deliverOtherForm(normal)))
-                // Pieces need no key of the node that has written the WAL.
-                .onErrorResume(
-                        Unreadable::isDamagedOrWithoutKey,
-                        why -> deliverStreamed().switchIfEmpty(Mono.error(why)))
-                .switchIfEmpty(Mono.defer(this::deliverStreamed))
-                .switchIfEmpty(Mono.defer(() -> deliverFrom(normal)));
+        // A push or a conversion may store the file while its other forms are looked for.
+        return answer(reader().read(normal)).switchIfEmpty(Mono.defer(() -> answer(reader().readExactly(normal))));
     }
 
-    /** Delivers a segment that pieces cover completely. A file that a restore has provided wins, because PostgreSQL archives only that one. */
-    private Mono<Answer> deliverStreamed() {
-        if (!(request.file() instanceof WalFileName.Segment segment)) {
-            return Mono.empty();
-        }
+    private WalFileReader reader() {
+        return new WalFileReader(repository.objects().with(new SegmentDecryption(server::principals)), origin.system(), origin.segmentSize(), request.file(), this);
+    }
+
+    /** Empty if the file is missing. */
+    private Mono<Answer> answer(Flux<ByteBuf> reading) {
+        return reading.then().<Answer>thenReturn(new Answer.Found(repository.name())).onErrorComplete(ObjectMissing.class);
+    }
+
+    @Override
+    public Flux<ByteBuf> receive(WalFileReader.Form form) {
+        form.passedOver().forEach((object, why) -> events.report(Event.of(ArchiveEvent.FOREIGN_READ)
+                .with("object", object)
+                .with("used", form.object())
+                .with("why", SystemWords.of(why))));
+        return deliver(form.object(), form::content).thenMany(Flux.empty());
+    }
+
+    /** Only pieces that cover the whole segment are delivered. A file that a restore has provided wins, because PostgreSQL archives only that one. */
+    @Override
+    public Mono<StreamedSegments.Cover> pieces(WalSegmentName segment, Throwable failure) {
         return new StreamedSegments(repository.objects(), origin.system())
-                .cover(segment.name(), origin.segmentSize())
+                .cover(segment, origin.segmentSize())
                 .doOnNext(cover -> streamed = cover)
                 .filter(StreamedSegments.Cover::isWhole)
-                .filterWhen(cover -> Mono.fromCallable(() -> !ProvidedWal.has(origin.directory(), segment))
-                        .subscribeOn(files))
-                .flatMap(cover -> delivery.apply(FoundFile.streamed(repository, origin.system(), cover))
-                        .<Answer>thenReturn(new Answer.Found(repository.name())))
-                // The pieces are deleted when the segment has been archived.
-                .onErrorComplete(ObjectMissing.class);
+                .filterWhen(cover -> Mono.fromCallable(() -> !ProvidedWal.has(origin.directory(), request.file()))
+                        .subscribeOn(files));
     }
 
     /**
@@ -161,7 +169,7 @@ final class RepositorySearch {
                                 .exactly()
                                 .facts(name)
                                 .filter(facts -> facts.sha256().equals(sha256))
-                                .flatMap(facts -> fetch(name))
+                                .flatMap(facts -> answer(reader().readExactly(name)))
                                 .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
                                 .onErrorResume(Unreadable::isDamaged, why -> Mono.fromRunnable(() -> damaged.set(why))),
                         1))
@@ -191,17 +199,7 @@ final class RepositorySearch {
         return ObjectNames.history(origin.system(), file.timeline());
     }
 
-    /** Delivers the file from the object of this name; empty if there is none. */
-    private Mono<Answer> deliverFrom(ObjectName name) {
-        return fetch(name)
-                .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
-                .onErrorResume(Unreadable::isDamaged, damage -> deliverGoodCopyOf(name, damage));
-    }
 
-    private Mono<Answer> fetch(ObjectName name) {
-        return deliver(
-                name, () -> repository.objects().exactly().file(name, limitBytes(), facts -> accept(name, facts)));
-    }
 
     private Mono<Answer> deliver(ObjectName name, Supplier<Flux<ByteBuf>> plaintext) {
         Mono<TimelineHistory> history = Mono.defer(() -> StoredHistory.orNone(
@@ -210,117 +208,12 @@ final class RepositorySearch {
                 .thenReturn(new Answer.Found(repository.name()));
     }
 
-    private long limitBytes() {
-        return request.file().segment().isPresent() ? origin.segmentSize().bytes() : TimelineHistory.MAX_BYTES;
-    }
 
-    /**
-     * Checks what the object says about itself. The seal has already proved that the object was stored under this name; this
-     * checks that the server can use the file.
-     */
-    private void accept(ObjectName name, Facts facts) {
-        if (facts.text("state").equals(Optional.of(WalState.AS_FOUND.toString()))) {
-            throw new IntegrityFailed(name + " is still encrypted by pg_tde, but an object with this name must not be");
-        }
-        if (request.file().segment().isPresent()
-                && facts.size() != origin.segmentSize().bytes()) {
-            throw new IntegrityFailed(name + " holds " + facts.size() + " bytes, but a segment of this cluster has "
-                    + origin.segmentSize().bytes());
-        }
-        if (facts.size() == 0) {
-            throw new IntegrityFailed(name + " holds an empty file");
-        }
-    }
 
-    private Mono<Answer> deliverOtherForm(ObjectName normal) {
-        String prefix =
-                request.file() instanceof WalFileName.Segment ? normal.value() + "." : ObjectNames.againPrefix(normal);
-        return forms(prefix).collectList().flatMap(names -> {
-            if (names.stream().anyMatch(name -> isAgainOf(normal, name))) {
-                return deliverGoodCopyOf(
-                        normal, new ForeignObject(normal + " is gone, but it was damaged or forged before", null));
-            }
-            // The history file of a backup has the same prefix. So have partial segments, which never stand for the
-            // whole segment.
-            return request.file() instanceof WalFileName.Segment segment
-                            && names.stream().anyMatch(RepositorySearch::isAsFound)
-                    ? deliverAsFound(segment.name(), Extent.WHOLE)
-                    : Mono.empty();
-        });
-    }
 
-    /**
-     * Delivers a segment that is stored as it was found, encrypted by pg_tde. Several nodes may have stored it; decrypted,
-     * their files must be equal.
-     */
-    private Mono<Answer> deliverAsFound(WalSegmentName segment, Extent extent) {
-        return Mono.using(
-                () -> new AsFoundWal(repository, origin.system(), server.principals(), events),
-                asFound -> asFound.of(segment, extent)
-                        .flatMap(found -> deliver(found.objectName(), () -> asFound.checked(found))));
-    }
 
     private Flux<ObjectName> forms(String prefix) {
         return repository.store().list(prefix).map(object -> object.name()).take(MAX_FORMS);
     }
 
-    private static boolean isAgainOf(ObjectName original, ObjectName name) {
-        return name.value().startsWith(ObjectNames.againPrefix(original));
-    }
-
-    private static boolean isAsFound(ObjectName name) {
-        return ObjectNames.parse(name).filter(AsFoundWal::isAsFound).isPresent();
-    }
-
-    /**
-     * Looks for a good copy beside a damaged or foreign object. One content is used, several different ones are a conflict, and
-     * without any the damage is reported.
-     */
-    private Mono<Answer> deliverGoodCopyOf(ObjectName normal, Throwable damage) {
-        return goodCopies(forms(ObjectNames.againPrefix(normal))).collectList().flatMap(copies -> {
-            long contents = copies.stream().map(GoodCopy::sha256).distinct().count();
-            if (contents > 1) {
-                return Mono.error(new IntegrityFailed(normal + " in " + repository + " is damaged or forged, and "
-                        + contents + " different files are stored beside it"));
-            }
-            if (contents == 0) {
-                return repository.objects().met(normal).then(Mono.error(damage));
-            }
-            events.report(Event.of(ArchiveEvent.FOREIGN_READ)
-                    .with("object", normal)
-                    .with("used", copies.get(0).name())
-                    .with("why", SystemWords.of(damage)));
-            return fetch(copies.get(0).name());
-        });
-    }
-
-    private Flux<GoodCopy> goodCopies(Flux<ObjectName> names) {
-        return names.transform(inTurn(
-                name -> repository
-                        .objects()
-                        .verified(name)
-                        .map(facts -> new GoodCopy(name, facts.sha256()))
-                        .onErrorResume(Unreadable::isDamaged, damage -> Mono.empty()),
-                1));
-    }
-
-    /**
-     * Delivers a partial segment. PostgreSQL gets one only if it asks for the name with {@code .partial}, and only if the
-     * repository has a single content for it.
-     */
-    private Mono<Answer> deliverPartial(WalFileName.Partial partial) {
-        return goodCopies(forms(ObjectNames.partialPrefix(origin.system(), partial.name())))
-                .collectList()
-                .flatMap(copies -> {
-                    if (copies.isEmpty()) {
-                        return deliverAsFound(partial.name(), Extent.PARTIAL);
-                    }
-                    return copies.stream().map(GoodCopy::sha256).distinct().count() > 1
-                            ? Mono.error(new IntegrityFailed(
-                                    copies.size() + " different files " + partial + " are in " + repository))
-                            : fetch(copies.get(0).name());
-                });
-    }
-
-    private record GoodCopy(ObjectName name, String sha256) {}
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive;
 
+import io.tidemark.pipeline.keys.MemoryDirectory;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
@@ -85,7 +86,7 @@ public final class WalArchiver {
     private final PushSettings settings;
     private final WalPreparation preparation;
     private final CaptureFirst capture;
-    private final Memory memory;
+    private final RememberedAnswers memory;
     private final OptionalPushes optional;
     private final Scheduler files;
     private final EventLog events;
@@ -98,8 +99,13 @@ public final class WalArchiver {
      * @param outages whether the principal key could not be fetched lately
      * @param repositories optional repositories that could not be reached lately
      */
-    public record Memory(
-            AdmissionMemory admissions, CaptureMemory captures, OutageMemory outages, RepositoryOutages repositories) {}
+    public record RememberedAnswers(
+            AdmissionMemory admissions, CaptureMemory captures, OutageMemory outages, RepositoryOutages repositories) {
+        /** Keeps all answers in files, so that the next process has them too. */
+        public static RememberedAnswers in(MemoryDirectory directory) {
+            return new RememberedAnswers(/* admissions= */ directory, /* captures= */ directory, /* outages= */ directory, /* repositories= */ directory);
+        }
+    }
 
     /**
      * @param server reads the pg_tde files of the data directory
@@ -111,7 +117,7 @@ public final class WalArchiver {
             ServerKeys server,
             PushSettings settings,
             Compress compress,
-            Memory memory,
+            RememberedAnswers memory,
             Clock clock,
             Scheduler files,
             EventLog events) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import java.util.function.UnaryOperator;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
@@ -53,7 +55,7 @@ final class WalPreparation {
     private final Compress compress;
     private final Scheduler files;
     private final EventLog events;
-    private final SegmentBody segments;
+    private final SegmentFlow segments;
 
     /** @param files scheduler for reading pg_tde's key files again */
     WalPreparation(
@@ -72,7 +74,7 @@ final class WalPreparation {
         this.compress = compress;
         this.files = files;
         this.events = events;
-        this.segments = new SegmentBody(origin.system(), origin.postgres(), tool, clock, compress, events);
+        this.segments = new SegmentFlow(origin.system(), origin.postgres(), tool, clock, compress, events);
     }
 
     /**
@@ -115,12 +117,8 @@ final class WalPreparation {
         return Mono.fromCallable(() -> LocalHistories.beside(file.path()).of(name.timeline()))
                 .subscribeOn(files)
                 .flatMap(history -> {
-                    SegmentBody.Segment segment = new SegmentBody.Segment(name, extent, node, null, null, null);
-                    Supplier<Flux<ByteBuf>> found = () -> found(file, keys);
-                    return segments.fault(
-                            segment,
-                            history,
-                            keys.ranges() == null ? found.get() : opened(found, segment, history, keys));
+                    SegmentFlow.Segment segment = new SegmentFlow.Segment(name, extent, node, null, null, null);
+return segments.fault(segment, history, Flux.defer(() -> found(file, keys)).transform(decryption(segment, history, keys)));
                 });
     }
 
@@ -156,21 +154,16 @@ final class WalPreparation {
         SegmentKeys keys = offered.keys();
         WalState state = keys.state();
         CaptureName capture = state == WalState.PLAIN ? null : Captures.nameOf(keys.files());
-        SegmentBody.Segment segment = new SegmentBody.Segment(
+        SegmentFlow.Segment segment = new SegmentFlow.Segment(
                 name, extent, node, capture, null, offered.file().modified());
         Supplier<Flux<ByteBuf>> found = () -> found(offered.file(), keys);
         WalFileName file = extent == Extent.WHOLE ? new WalFileName.Segment(name) : new WalFileName.Partial(name);
         if (state == WalState.AS_FOUND) {
-            SealedBody body = segments.asFound(segment, origin.segmentSize(), found);
+            SealedBody body = segments.stillEncrypted(segment, origin.segmentSize(), found);
             return new PreparedFile(file, node, found, body, offered.left(), null);
         }
-        Supplier<Flux<ByteBuf>> plaintext =
-                state == WalState.PLAIN ? found : () -> opened(found, segment, offered.own(), keys);
-        return new PreparedFile(
-                file,
-                null,
-                plaintext,
-                segments.of(segment, offered.own(), plaintext),
+        UnaryOperator<Flux<ByteBuf>> decrypt = state == WalState.PLAIN ? UnaryOperator.identity() : decryption(segment, offered.own(), keys);
+        return new PreparedFile(file, null, () -> Flux.defer(found).transform(decrypt), segments.in(segment, offered.own(), Flux.defer(found), decrypt),
                 offered.left(),
                 extent == Extent.WHOLE ? () -> segment(offered, name, Extent.PARTIAL) : null);
     }
@@ -184,14 +177,9 @@ final class WalPreparation {
                 : file.bytes();
     }
 
-    private Flux<ByteBuf> opened(
-            Supplier<Flux<ByteBuf>> found, SegmentBody.Segment segment, TimelineHistory history, SegmentKeys keys) {
-        WalCipherStage cipher = new WalCipherStage(requireNonNull(keys.ranges()), segment.name(), origin.segmentSize());
-        if (segment.extent() == Extent.WHOLE) {
-            return cipher.open(found.get());
-        }
-        return WrittenEnd.of(segment.name(), history, cipher.open(found.get()))
-                .flatMapMany(end -> cipher.writtenUpTo(end).open(found.get()));
+    private UnaryOperator<Flux<ByteBuf>> decryption(SegmentFlow.Segment segment, TimelineHistory history, SegmentKeys keys) {
+        WalRangeTable ranges = keys.ranges();
+        return found -> ranges == null ? found : new WalCipherStage(ranges, segment.name(), origin.segmentSize()).decrypt(found, segment.extent(), history);
     }
 
     /**

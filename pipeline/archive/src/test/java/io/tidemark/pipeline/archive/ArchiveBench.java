@@ -162,7 +162,7 @@ public final class ArchiveBench implements AutoCloseable {
                 server(),
                 settings(),
                 new Compress(1, cpu),
-                new WalArchiver.Memory(admissions, captures, outages, repositoryOutages),
+                new WalArchiver.RememberedAnswers(admissions, captures, outages, repositoryOutages),
                 clock,
                 files,
                 events::add);

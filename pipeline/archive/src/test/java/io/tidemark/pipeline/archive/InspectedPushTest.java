@@ -128,12 +128,12 @@ final class InspectedPushTest {
                         Mono.fromRunnable(() -> slowHasBegun.emitEmpty(FAIL_FAST))
                                 .thenMany(Flux.<ByteBuf>never()))
                 .iterator();
-        SealedBody body = new SegmentBody(
+        SealedBody body = new SegmentFlow(
                         bench.system, 0, "test", bench.clock, new Compress(1, bench.cpu), bench.events::add)
-                .of(
-                        new SegmentBody.Segment(FIRST, Extent.WHOLE, new Node(bench.node), null, null, null),
+                .in(
+                        new SegmentFlow.Segment(FIRST, Extent.WHOLE, new Node(bench.node), null, null, null),
                         TimelineHistory.assumed(FIRST.timeline()),
-                        readings::next);
+                        Flux.defer(readings::next), UnaryOperator.identity());
 
         StepVerifier.create(Mono.firstWithSignal(
                         bench.repository("a", archive).objects().put(name, body),

@@ -4,7 +4,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.SmallObject;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.sealed.EncryptedSegments;
+import io.tidemark.pipeline.catalog.sealed.WalDecryption;
 import io.tidemark.pipeline.catalog.sealed.Keyring;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects.DamageWitness;
@@ -22,23 +22,23 @@ import reactor.core.scheduler.Scheduler;
 public final class RepositoryAccess {
     private final KeysetAccess keys;
     private final Scheduler cpu;
-    private final Supplier<EncryptedSegments> decryption;
+    private final Supplier<WalDecryption> decryption;
     private final Function<String, DamageWitness> witnesses;
 
     /** @param cpu decrypts and decompresses what is read from the repositories */
     public RepositoryAccess(KeysetAccess keys, Scheduler cpu) {
-        this(keys, cpu, () -> EncryptedSegments.WITHOUT_KEYS);
+        this(keys, cpu, () -> WalDecryption.WITHOUT_KEYS);
     }
 
     /** @param decryption called once for each repository that is opened */
-    public RepositoryAccess(KeysetAccess keys, Scheduler cpu, Supplier<EncryptedSegments> decryption) {
+    public RepositoryAccess(KeysetAccess keys, Scheduler cpu, Supplier<WalDecryption> decryption) {
         this(keys, cpu, decryption, name -> DamageWitness.NOBODY);
     }
 
     private RepositoryAccess(
             KeysetAccess keys,
             Scheduler cpu,
-            Supplier<EncryptedSegments> decryption,
+            Supplier<WalDecryption> decryption,
             Function<String, DamageWitness> witnesses) {
         this.witnesses = witnesses;
         this.decryption = decryption;

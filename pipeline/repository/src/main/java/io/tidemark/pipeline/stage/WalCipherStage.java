@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.stage;
 
+import io.tidemark.pipeline.wal.SegmentCheck;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -44,12 +46,19 @@ public final class WalCipherStage {
     }
 
     /** Decrypts what pg_tde has written. */
-    public Flux<ByteBuf> open(Flux<ByteBuf> found) {
+    public Flux<ByteBuf> decrypt(Flux<ByteBuf> found) {
         return MachineFlux.inline(found, () -> new Ciphering(WalCipher::decrypt));
     }
 
+    /** Does the same for a segment that may be partial. Such a one is read twice, because only its records show where it ends. */
+    public Flux<ByteBuf> decrypt(Flux<ByteBuf> found, SegmentCheck.Extent extent, TimelineHistory history) {
+        return extent == SegmentCheck.Extent.WHOLE
+                ? decrypt(found)
+                : WrittenEnd.of(segment, history, decrypt(found)).flatMapMany(written -> writtenUpTo(written).decrypt(found));
+    }
+
     /** Encrypts plain WAL as pg_tde would have written it. */
-    public Flux<ByteBuf> close(Flux<ByteBuf> plain) {
+    public Flux<ByteBuf> encrypt(Flux<ByteBuf> plain) {
         return MachineFlux.inline(plain, () -> new Ciphering(WalCipher::encrypt));
     }
 

@@ -1,11 +1,14 @@
 package io.tidemark.pipeline.tde;
 
+import java.util.function.BiFunction;
+import java.util.function.BiConsumer;
+import io.tidemark.sinks.ObjectName;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
-import io.tidemark.pipeline.catalog.sealed.EncryptedSegments;
+import io.tidemark.pipeline.catalog.sealed.WalDecryption;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
@@ -26,10 +29,7 @@ import reactor.core.publisher.Mono;
  * Decrypts archived segments that are still encrypted by pg_tde, with the keys of the node that archived them. It holds keys only
  * while a segment is read. A key server that did not answer is not asked again, so that a search does not wait at each segment.
  */
-public final class SegmentDecryption implements EncryptedSegments {
-    /** The first page shows whether the keys fit. */
-    private static final int BEGINNING_BYTES = 8192;
-
+public final class SegmentDecryption implements WalDecryption {
     private final Supplier<PrincipalKeys> principals;
     private final Map<CaptureName, KeysFailed> unanswered = new ConcurrentHashMap<>();
 
@@ -39,22 +39,19 @@ public final class SegmentDecryption implements EncryptedSegments {
     }
 
     @Override
-    public Flux<ByteBuf> decrypted(SealedObjects objects, List<SegmentForm> forms) {
+    public Flux<ByteBuf> read(SealedObjects objects, List<SegmentForm> forms, BiConsumer<ObjectName, Throwable> passedOver, BiFunction<ObjectName, Flux<ByteBuf>, Flux<ByteBuf>> use) {
         return Flux.defer(() -> {
-            List<AsFoundSegment> found = forms.stream()
-                    .map(form -> AsFoundSegment.of(form.name(), form.facts()))
+            List<EncryptedSegment> found = forms.stream()
+                    .map(form -> EncryptedSegment.of(form.name(), form.facts()))
                     .toList();
-            AsFoundSegment first = found.get(0);
+            EncryptedSegment first = found.get(0);
             KeysFailed known = unanswered.get(first.capture());
             if (known != null) {
                 return Flux.error(known);
             }
             return Flux.using(
-                            () -> new AsFoundKeys(
-                                    new CaptureReader(objects, first.name().system()),
-                                    principals.get().orNone()),
-                            keys -> (found.size() == 1 ? Mono.just(first) : firstReadable(objects, found, keys))
-                                    .flatMapMany(one -> checked(objects, one, keys)))
+                            () -> new EncryptedWal(objects, first.name().system(), principals.get()),
+ wal -> wal.oneOf(found, passedOver).flatMapMany(one -> use.apply(one.objectName(), wal.content(one))))
                     .doOnError(KeysFailed.class, why -> {
                         if (why.isTransient()) {
                             unanswered.put(first.capture(), why);
@@ -63,47 +60,4 @@ public final class SegmentDecryption implements EncryptedSegments {
         });
     }
 
-    /**
-     * Emits the first object whose first page can be decrypted. Fails with the error of the first one if none can.
-     *
-     * @param found objects of one segment, at least one
-     */
-    public static Mono<AsFoundSegment> firstReadable(
-            SealedObjects objects, List<AsFoundSegment> found, AsFoundKeys keys) {
-        return Mono.defer(() -> {
-            List<Throwable> failures = new ArrayList<>();
-            return Flux.fromIterable(found)
-                    .transform(inTurn(
-                            one -> checked(objects, one, keys)
-                                    .map(SegmentDecryption::released)
-                                    .scan(0L, Long::sum)
-                                    .takeUntil(read -> read >= BEGINNING_BYTES)
-                                    .then(Mono.just(one))
-                                    .onErrorResume(
-                                            Unreadable::isDamagedOrWithoutKey,
-                                            why -> Mono.fromRunnable(() -> failures.add(why))),
-                            1))
-                    .next()
-                    .switchIfEmpty(Mono.error(() -> failures.get(0)));
-        });
-    }
-
-    /** pg_tde does not authenticate WAL. With a wrong key the result is noise, which only the check of its pages shows. */
-    private static Flux<ByteBuf> checked(SealedObjects objects, AsFoundSegment found, AsFoundKeys keys) {
-        WalSegmentName segment = found.segment();
-        return keys.of(found)
-                .flatMapMany(opening -> new WalCipherStage(opening.wal(), segment, found.size())
-                        .open(objects.file(found.objectName(), found.size().bytes(), facts -> {}))
-                        .transform(new CheckWal(new SegmentCheck(
-                                segment,
-                                SegmentCheck.Extent.WHOLE,
-                                found.name().system().value(),
-                                TimelineHistory.assumed(segment.timeline())))::apply));
-    }
-
-    private static long released(ByteBuf given) {
-        long bytes = given.readableBytes();
-        given.release();
-        return bytes;
-    }
 }

@@ -202,7 +202,7 @@ final class CapturesTest {
                 OpenedFiles closed = open(files, none)) {
             put(repository, name, files, Scope.WAL, closed);
             ring(set.file("keyring.per"));
-            AsFoundKeys keys = new AsFoundKeys(
+            EncryptedWalKeys keys = new EncryptedWalKeys(
                     new CaptureReader(repository.objects(), SYSTEM),
                     new PrincipalKeys(provider -> new Late(
                             answer.asMono(), new FileKeyProvider(provider.name(), none, Schedulers.immediate()))));
@@ -221,10 +221,10 @@ final class CapturesTest {
         }
     }
 
-    private static AsFoundSegment segment(CaptureName capture) {
+    private static EncryptedSegment segment(CaptureName capture) {
         WalSegmentName segment = WalSegmentName.parse("00000001000000000000000A");
         CatalogName.AsFound object = new CatalogName.AsFound(SYSTEM, segment, NODE, "0".repeat(16));
-        return new AsFoundSegment(
+        return new EncryptedSegment(
                 object.objectName(), object, Extent.WHOLE, new WalSegmentSize(16 << 20), capture, CLOCK.instant());
     }
 
@@ -245,7 +245,7 @@ final class CapturesTest {
         try (Repository repository = OpenedRepository.on(store);
                 OpenedFiles closed =
                         open(files, ring(TdeSet.bundled("old-versions").file("keyring.per")));
-                AsFoundKeys keys = new AsFoundKeys(new CaptureReader(repository.objects(), SYSTEM), principals)) {
+                EncryptedWalKeys keys = new EncryptedWalKeys(new CaptureReader(repository.objects(), SYSTEM), principals)) {
             put(repository, name, files, Scope.WAL, closed);
 
             for (int segment = 0; segment < 10; segment++) {

@@ -17,7 +17,7 @@ import io.tidemark.pipeline.daemon.ahead.ArchiveLines;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallHandler;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
@@ -59,8 +59,8 @@ final class ServedCalls implements CallHandler {
     }
 
     @Override
-    public Mono<CallOutcome> handle(Call call, Told told) {
-        return Mono.defer(() -> service.use(now -> answered(now, call, told)))
+    public Mono<CallOutcome> handle(Call call, CallerOutput output) {
+        return Mono.defer(() -> service.use(now -> answered(now, call, output)))
                 .subscribeOn(files)
                 .onErrorResume(
                         OtherServices.NotServed.class, why -> declined(Printable.of(String.valueOf(why.getMessage()))))
@@ -69,7 +69,7 @@ final class ServedCalls implements CallHandler {
                         error -> declined(Printable.of(SystemWords.of(error))));
     }
 
-    private Mono<CallOutcome> answered(Service now, Call call, Told told) {
+    private Mono<CallOutcome> answered(Service now, Call call, CallerOutput output) {
         String[] words = call.arguments().toArray(String[]::new);
         Contract contract = Contract.of(words);
         if (CommandWords.asksForHelp(words)) {
@@ -78,7 +78,7 @@ final class ServedCalls implements CallHandler {
         return switch (contract) {
             case ARCHIVE_COMMAND -> {
                 Invocation push = HandParser.archivePush(words);
-                yield served(now, call, push, null, fitting -> push(fitting, call, push, told));
+                yield served(now, call, push, null, fitting -> push(fitting, call, push, output));
             }
             case RESTORE_COMMAND -> {
                 Invocation get = HandParser.archiveGet(words);
@@ -87,7 +87,7 @@ final class ServedCalls implements CallHandler {
                         call,
                         get,
                         ((ArchiveGetCommand) get.verb()).asOf(),
-                        fitting -> get(fitting, call, get, told));
+                        fitting -> get(fitting, call, get, output));
             }
             case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER ->
                 declined("only archive-push and archive-get are answered");
@@ -119,7 +119,7 @@ final class ServedCalls implements CallHandler {
         return Mono.just(new CallOutcome.Declined(why));
     }
 
-    private Mono<CallOutcome> push(Service now, Call call, Invocation invocation, Told told) {
+    private Mono<CallOutcome> push(Service now, Call call, Invocation invocation, CallerOutput output) {
         GlobalOptions options = invocation.options();
         Path file = ((ArchivePushCommand) invocation.verb()).file();
         ClusterSettings cluster = now.configuration().cluster(options.cluster());
@@ -130,10 +130,10 @@ final class ServedCalls implements CallHandler {
                 .onErrorResume(
                         ServedCalls::isAnAnswer,
                         failure -> Mono.fromSupplier(() -> {
-                            told.say(hints(now, call, options).in(ErrorText.of(failure)));
+                            output.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return new CallOutcome.Ended(Contract.ARCHIVE_COMMAND.number(ExitCode.of(failure)));
                         }))
-                .doOnNext(verdict -> tell(cluster, file, options, told));
+                .doOnNext(verdict -> tell(cluster, file, options, output));
     }
 
     /**
@@ -150,14 +150,14 @@ final class ServedCalls implements CallHandler {
                 configuration, configuration.cluster(options.cluster()).name(), call.workingDirectory());
     }
 
-    private void tell(ClusterSettings cluster, Path file, GlobalOptions options, Told told) {
+    private void tell(ClusterSettings cluster, Path file, GlobalOptions options, CallerOutput output) {
         Severity least = options.verbosity() == Verbosity.QUIET ? Severity.WARN : Severity.INFO;
         notes.take(cluster.name(), String.valueOf(file.getFileName())).stream()
                 .filter(event -> event.kind().severity().compareTo(least) >= 0)
-                .forEach(event -> told.say(StderrEvents.line(event)));
+                .forEach(event -> output.say(StderrEvents.line(event)));
     }
 
-    private Mono<CallOutcome> get(Service now, Call call, Invocation invocation, Told told) {
+    private Mono<CallOutcome> get(Service now, Call call, Invocation invocation, CallerOutput output) {
         GlobalOptions options = invocation.options();
         ArchiveGetCommand command = (ArchiveGetCommand) invocation.verb();
 
@@ -167,10 +167,10 @@ final class ServedCalls implements CallHandler {
                 .onErrorResume(
                         ServedCalls::isAnAnswer,
                         failure -> Mono.fromSupplier(() -> {
-                            told.say(hints(now, call, options).in(ErrorText.of(failure)));
+                            output.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return ExitCode.of(failure);
                         }))
-                .doOnNext(code -> tell(cluster, command.file(), options, told))
+                .doOnNext(code -> tell(cluster, command.file(), options, output))
                 .map(code -> new CallOutcome.Ended(Contract.RESTORE_COMMAND.number(code)));
     }
 }

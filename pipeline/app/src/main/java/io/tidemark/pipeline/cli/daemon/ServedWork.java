@@ -10,7 +10,7 @@ import io.tidemark.pipeline.daemon.metrics.MetricsPort;
 import io.tidemark.pipeline.daemon.notify.Notifications;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJobs;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
@@ -99,11 +99,11 @@ final class ServedWork implements DaemonWork {
     }
 
     @Override
-    public Mono<CallOutcome> handle(Call call, Told told) {
+    public Mono<CallOutcome> handle(Call call, CallerOutput output) {
         Served now = served;
         return now == null
                 ? Mono.just(new CallOutcome.Declined("the daemon has no configuration yet"))
-                : now.calls().handle(call, told);
+                : now.calls().handle(call, output);
     }
 
     @Override

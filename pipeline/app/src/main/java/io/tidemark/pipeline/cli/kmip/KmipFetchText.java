@@ -10,7 +10,7 @@ import io.tidemark.pipeline.host.EnumWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KmipService;
-import io.tidemark.pipeline.keys.kmip.Peril;
+import io.tidemark.pipeline.keys.kmip.KeyRisk;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,7 +52,7 @@ final class KmipFetchText {
         Path file = file(context.workingDirectory());
         KmipService service = server.service(context);
         Shown shown = new KeyFetch(service, context.clock()).fetch(choice, how, file);
-        List<Peril> perils = shown.perils().stream().sorted().toList();
+        List<KeyRisk> perils = shown.perils().stream().sorted().toList();
         Report report = new Report(
                 service.provider(),
                 KmipKey.of(shown.entry()),

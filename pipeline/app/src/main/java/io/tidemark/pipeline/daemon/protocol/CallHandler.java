@@ -13,5 +13,5 @@ public interface CallHandler {
      * <p>The call comes from the daemon's own user, from the same installation, and from a working directory that is the same
      * one here. The handler has to find out whether the caller uses the same configuration.
      */
-    Mono<CallOutcome> handle(Call call, Told told);
+    Mono<CallOutcome> handle(Call call, CallerOutput output);
 }

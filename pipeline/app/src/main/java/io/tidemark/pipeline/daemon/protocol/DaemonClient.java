@@ -27,13 +27,13 @@ public final class DaemonClient {
     private static final Duration NEXT_LINE = Duration.ofSeconds(10);
     private static final int READ_BYTES = 8 << 10;
 
-    private final Told told;
+    private final CallerOutput output;
     private final SocketPlace place;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
-    private DaemonClient(SocketPlace place, Told told) {
+    private DaemonClient(SocketPlace place, CallerOutput output) {
         this.place = place;
-        this.told = told;
+        this.output = output;
     }
 
     /**
@@ -43,13 +43,13 @@ public final class DaemonClient {
      * @return empty if no daemon listens
      * @throws DeadlinePassed if a daemon listens and does not answer
      */
-    public static Optional<CallOutcome> ask(SocketPlace place, List<String> arguments, Told told) {
+    public static Optional<CallOutcome> ask(SocketPlace place, List<String> arguments, CallerOutput output) {
         place.requireOwn();
         if (!Files.exists(place.socket())) {
             return Optional.empty();
         }
         Path root = Path.of("/");
-        return new DaemonClient(place, told).ask(new Call(root, root, new Call.Place(0, 0), 0, arguments, Map.of()));
+        return new DaemonClient(place, output).ask(new Call(root, root, new Call.Place(0, 0), 0, arguments, Map.of()));
     }
 
     private Optional<CallOutcome> ask(Call call) {
@@ -119,8 +119,8 @@ public final class DaemonClient {
         String word = blank < 0 ? text : text.substring(0, blank);
         String rest = blank < 0 ? "" : text.substring(blank + 1);
         switch (word) {
-            case "say" -> told.say(rest);
-            case "print" -> told.print(rest);
+            case "say" -> output.say(rest);
+            case "print" -> output.print(rest);
             case "no" -> {
                 return Optional.of(new CallOutcome.Declined(rest));
             }

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.daemon.socket;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallFormat;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
@@ -18,10 +18,10 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * One connection: reads the call, has it answered, and writes the lines of the answer. Only the methods of {@link Told} may be
+ * One connection: reads the call, has it answered, and writes the lines of the answer. Only the methods of {@link CallerOutput} may be
  * called from any thread; everything else runs on the listener's thread.
  */
-final class Caller implements Told {
+final class Caller implements CallerOutput {
     /** Seconds in which the whole call has to arrive. Commands send it at once. */
     private static final int SECONDS_TO_ASK = 5;
     /** Seconds for which a caller may leave written lines unread. */

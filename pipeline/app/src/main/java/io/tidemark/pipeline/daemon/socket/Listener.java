@@ -4,7 +4,7 @@ import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallHandler;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.engine.SuppressForbidden;
 import io.tidemark.pipeline.failure.StoreFailed;
 import java.io.IOException;
@@ -78,7 +78,7 @@ public final class Listener {
         }
     }
 
-    /** Completes when the listener has ended as it was told, and its socket is gone. Fails if the listener could not go on. */
+    /** Completes when the listener has ended as it was output, and its socket is gone. Fails if the listener could not go on. */
     public Mono<Void> ended() {
         return ended.asMono();
     }
@@ -182,11 +182,11 @@ public final class Listener {
     }
 
     /** Answers a call on another thread, since the check of the caller and the handler may block. */
-    Mono<CallOutcome> answer(SocketChannel channel, Call call, Told told) {
+    Mono<CallOutcome> answer(SocketChannel channel, Call call, CallerOutput output) {
         return Mono.defer(() -> {
                     UserPrincipal peer = peer(channel);
                     return peer.equals(socket.owner())
-                            ? handler.handle(call, told)
+                            ? handler.handle(call, output)
                             : Mono.just(new CallOutcome.Declined(
                                     "this daemon works for user " + socket.owner() + ", not for " + peer));
                 })

@@ -78,7 +78,6 @@ public final class WalOperations {
 
     private WalArchiver archiver(Origin origin, List<ConfiguredRepository> repositories) {
         Configuration configuration = context.configuration();
-        MemoryDirectory memory = context.keys().memory(events);
         return new WalArchiver(
                 repositories,
                 origin,
@@ -88,7 +87,7 @@ public final class WalOperations {
                         "tidemark " + ProductVersion.text(),
                         configuration.archivePush().deadline()),
                 new Compress(configuration.compression().level(), context.cpu()),
-                new WalArchiver.Memory(memory, memory, memory, memory),
+                WalArchiver.RememberedAnswers.in(context.keys().memory(events)),
                 context.clock(),
                 context.files(),
                 events);

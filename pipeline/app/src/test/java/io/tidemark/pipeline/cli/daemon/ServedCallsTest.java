@@ -10,7 +10,7 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
@@ -41,7 +41,7 @@ final class ServedCallsTest {
 
     private final Engine engine = new Engine(Clock.systemUTC(), Map.of());
     private final List<String> said = new ArrayList<>();
-    private final Told told = new Told() {
+    private final CallerOutput output = new CallerOutput() {
         @Override
         public void say(String line) {
             said.add(line);
@@ -102,7 +102,7 @@ final class ServedCallsTest {
 
     private CallOutcome answer(Map<String, String> environment, String... words) {
         CallOutcome verdict = calls.handle(
-                        new Call(directory, directory, new Call.Place(1, 2), 1, List.of(words), environment), told)
+                        new Call(directory, directory, new Call.Place(1, 2), 1, List.of(words), environment), output)
                 .block(LONG);
         assertThat(verdict).isNotNull();
         return verdict;

@@ -13,7 +13,7 @@ import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
-import io.tidemark.pipeline.daemon.protocol.Told;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.json.Json;
 import java.io.IOException;
@@ -126,7 +126,7 @@ final class ServedWorkTest {
                                 1,
                                 List.of("archive-push", "pg_wal/" + SEGMENT),
                                 Map.of("TIDEMARK_CONFIG", file.toString())),
-                        Told.nobody())
+                        CallerOutput.nobody())
                 .block(Duration.ofSeconds(60));
     }
 
@@ -235,7 +235,7 @@ final class ServedWorkTest {
                 List.of("archive-push", "pg_wal/" + SEGMENT), List.of("archive-get", SEGMENT, "pg_wal/RECOVERYXLOG"))) {
             Call call = new Call(
                     directory, data, new Call.Place(1, 2), 1, words, Map.of("TIDEMARK_CONFIG", other.toString()));
-            assertThat(work.handle(call, Told.nobody()).block(Duration.ofSeconds(60)))
+            assertThat(work.handle(call, CallerOutput.nobody()).block(Duration.ofSeconds(60)))
                     .isEqualTo(new CallOutcome.Ended(0));
         }
 

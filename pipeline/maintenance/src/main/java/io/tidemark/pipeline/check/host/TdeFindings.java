@@ -17,7 +17,7 @@ import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KmipService;
-import io.tidemark.pipeline.keys.kmip.Peril;
+import io.tidemark.pipeline.keys.kmip.KeyRisk;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.tde.KeyOpening;
 import io.tidemark.pipeline.tde.OpenPgTde;
@@ -196,7 +196,7 @@ record TdeFindings(
      * @param provider the configured provider that replaces the one of pg_tde; null for none
      * @param host the host that pg_tde asks; null if the key is not on a KMIP server
      */
-    private Mono<Set<Peril>> perils(@Nullable String provider, @Nullable KmipHost host, String key, Instant now) {
+    private Mono<Set<KeyRisk>> perils(@Nullable String provider, @Nullable KmipHost host, String key, Instant now) {
         return keyServices.stream()
                 .filter(service -> service.provider().equals(provider)
                         || host != null && service.hosts().contains(host))

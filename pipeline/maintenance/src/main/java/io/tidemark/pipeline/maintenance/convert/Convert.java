@@ -6,8 +6,8 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
-import io.tidemark.pipeline.archive.AsFoundConversion;
-import io.tidemark.pipeline.archive.AsFoundConversion.Outcome;
+import io.tidemark.pipeline.archive.EncryptedWalConversion;
+import io.tidemark.pipeline.archive.EncryptedWalConversion.Outcome;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -62,8 +62,8 @@ public final class Convert {
     public ConvertReport run(Repository repository) {
         Count count = new Count(repository.name());
         for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
-            try (AsFoundConversion conversion =
-                    new AsFoundConversion(repository, system, principals, tool, compress, clock, events)) {
+            try (EncryptedWalConversion conversion =
+                    new EncryptedWalConversion(repository, system, principals, tool, compress, clock, events)) {
                 awaitDone(segments(repository, system)
                         .transform(sideBySide(same -> converted(conversion, same, count), AT_ONCE)));
             }
@@ -76,7 +76,7 @@ public final class Convert {
         return AsFoundObject.of(repository, system).bufferUntilChanged(AsFoundObject::segment);
     }
 
-    private static Mono<Void> converted(AsFoundConversion conversion, List<AsFoundObject> same, Count count) {
+    private static Mono<Void> converted(EncryptedWalConversion conversion, List<AsFoundObject> same, Count count) {
         Mono<Void> agreed = same.size() < 2 || same.get(0).normal()
                 ? Mono.empty()
                 : conversion.requireAgreement(
@@ -92,7 +92,7 @@ public final class Convert {
                                 one -> count.problems.add(one.name().objectName(), why.getMessage()))));
     }
 
-    private static Mono<Void> converted(AsFoundConversion conversion, AsFoundObject one, Count count) {
+    private static Mono<Void> converted(EncryptedWalConversion conversion, AsFoundObject one, Count count) {
         return conversion
                 .convert(one.name())
                 .doOnNext(outcome -> count.add(one, outcome))

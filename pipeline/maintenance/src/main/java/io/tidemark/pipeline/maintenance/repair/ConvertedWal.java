@@ -4,7 +4,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
-import io.tidemark.pipeline.archive.AsFoundConversion;
+import io.tidemark.pipeline.archive.EncryptedWalConversion;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -68,7 +68,7 @@ public final class ConvertedWal {
         // work on other segments.
         PrincipalKeys available = principals.orNone();
         for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
-            try (AsFoundConversion conversion = new AsFoundConversion(
+            try (EncryptedWalConversion conversion = new EncryptedWalConversion(
                     repository, system, available, writer.tool(), writer.compress(), writer.clock(), events)) {
                 awaitDone(AsFoundObject.of(repository, system)
                         .filter(AsFoundObject::normal)
@@ -89,7 +89,7 @@ public final class ConvertedWal {
         return RepairReport.of(repository, run.deletion, List.of(), kept);
     }
 
-    private Mono<Void> compare(AsFoundConversion conversion, AsFoundObject object) {
+    private Mono<Void> compare(EncryptedWalConversion conversion, AsFoundObject object) {
         ObjectName name = object.stored().name();
         ObjectName note = ObjectNames.index("compared/" + name);
         return compared(note)

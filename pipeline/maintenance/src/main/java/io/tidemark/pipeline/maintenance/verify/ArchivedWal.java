@@ -171,18 +171,7 @@ final class ArchivedWal {
 
     /** Returns a segment as PostgreSQL reads it. */
     Flux<ByteBuf> content(WalSegmentName segment) {
-        Flux<ByteBuf> anyForm =
-                new StoredSegments(objects, system).withStreamed(size).content(segment, size);
-        return !isNormal(segment)
-                ? anyForm
-                : objects.file(name(segment).objectName(), size.bytes(), facts -> {
-                            if (facts.size() != size.bytes()) {
-                                throw new IntegrityFailed(name(segment).objectName() + " is corrupt: it holds "
-                                        + facts.size() + " bytes, but a segment has " + size.bytes());
-                            }
-                            uses(facts);
-                        })
-                        .onErrorResume(ObjectMissing.class, deleted -> anyForm);
+        return new StoredSegments(objects, system).withStreamed(size).content(segment, size, this::uses);
     }
 
     void uses(Facts facts) {

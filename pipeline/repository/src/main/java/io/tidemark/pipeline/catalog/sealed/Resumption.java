@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.sealed;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectName;
@@ -14,8 +15,7 @@ import reactor.core.publisher.Mono;
 public final class Resumption {
     private final ObjectName name;
     private final CRC32C given = new CRC32C();
-    private final CRC32C skipped = new CRC32C();
-    private long left;
+    private long count;
 
     public Resumption(ObjectName name) {
         this.name = name;
@@ -24,26 +24,35 @@ public final class Resumption {
     /** @param buffer lent; the reader has got it from the first object */
     public void count(ByteBuf buffer) {
         given.update(buffer.nioBuffer());
-        left += buffer.readableBytes();
+        count += buffer.readableBytes();
     }
 
     /** Returns the bytes that the reader does not have yet. */
     public Flux<ByteBuf> rest(Flux<ByteBuf> whole) {
-        return whole.<ByteBuf>handle((buffer, sink) -> {
-                    int length = (int) Math.min(left, buffer.readableBytes());
+        if (count == 0) {
+            return whole;
+        }
+        long expected = given.getValue();
+        AtomicLong left = new AtomicLong(count);
+        CRC32C skipped = new CRC32C();
+        return whole.map(buffer -> {
+                    int length = (int) Math.min(left.get(), buffer.readableBytes());
                     skipped.update(buffer.nioBuffer(buffer.readerIndex(), length));
                     buffer.skipBytes(length);
-                    left -= length;
-                    if (left == 0 && skipped.getValue() != given.getValue()) {
+                    if (left.addAndGet(-length) == 0 && skipped.getValue() != expected) {
                         buffer.release();
-                        sink.error(different());
-                    } else if (buffer.isReadable()) {
+                        throw different();
+                    }
+                    return buffer;
+                })
+                .<ByteBuf>handle((buffer, sink) -> {
+                    if (buffer.isReadable()) {
                         sink.next(buffer);
                     } else {
                         buffer.release();
                     }
                 })
-                .concatWith(Mono.defer(() -> left == 0 ? Mono.empty() : Mono.error(different())));
+                .concatWith(Mono.defer(() -> left.get() == 0 ? Mono.empty() : Mono.error(different())));
     }
 
     private IntegrityFailed different() {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.sealed;
 
+import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicReference;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
@@ -20,44 +22,59 @@ import reactor.core.publisher.Mono;
  * written several times, also to several repositories at once. Each attempt reads the source again, which must return the same file each time.
  */
 public final class SealedBody {
-    /** A placeholder for frames that the caller made: the caller also knows their facts. */
-    private static final ContentDigest NOT_ASKED = new ContentDigest("0".repeat(64), 0);
+    private final Flow flow;
 
-    private final Supplier<Attempt> attempts;
-    // null if the source gives frames already
-    private final @Nullable Compress compress;
+    /** The metadata, if it is known without reading the source. */
+    private final @Nullable Facts known;
+
+    private final UnaryOperator<Facts> amendment;
+
     /** The end of the body is written only after this has completed. */
     private final Mono<Void> turn;
 
-    private final Source source;
-
-    /** What the source of a body gives. */
-    private enum Source {
-        /** A file or its frames. Facts and footer are added. */
-        STREAM,
-        /** The same, but so little that another thread would take longer to wake up than to seal it. */
-        SMALL_FRAME,
-        /** Frames, facts and footer. */
-        WHOLE_CONTENT
+    /** The stages from a source to the bytes of its object. */
+    @FunctionalInterface
+    public interface Flow {
+        /** Returns the bytes, given, for one subscription. Attempts may overlap, so each call makes its own stages. */
+        Flux<ByteBuf> bytes(Attempt attempt);
     }
 
-    /**
-     * One reading of the source.
-     *
-     * @param source given; subscribed to once
-     * @param factsOf called after this reading has ended; the facts must contain the digest it receives
-     */
-    public record Attempt(Flux<ByteBuf> source, Function<ContentDigest, Facts> factsOf) {
-        private Attempt with(String fact, String value) {
-            return new Attempt(source, factsOf.andThen(facts -> facts.with(fact, value)));
+    /** The last two stages of each flow. They belong to one attempt to store the object. */
+    public final class Attempt {
+        /** Null if only the metadata is wanted. */
+        private final @Nullable SealStage seal;
+
+        private final Consumer<Facts> made;
+
+        private Attempt(@Nullable SealStage seal, Consumer<Facts> made) {
+            this.seal = seal;
+            this.made = made;
+        }
+
+        /** Emits the metadata and the footer, which follow the compressed frames. */
+        public Mono<ByteBuf> metadata(Mono<Facts> facts) {
+            return (seal == null ? facts : turn.then(facts)).map(amendment).doOnNext(made).map(all -> FactsFrame.write(all.toJson()));
+        }
+
+        /** Encrypts with the repository's key, bound to the object's name. */
+        public Flux<ByteBuf> encrypt(Flux<ByteBuf> content) {
+            return seal == null ? content : seal.apply(content);
+        }
+
+        private Flux<ByteBuf> encryptOnThisThread(Flux<ByteBuf> content) {
+            return seal == null ? content : seal.applyAtOnce(content);
         }
     }
 
-    private SealedBody(Supplier<Attempt> attempts, @Nullable Compress compress, Mono<Void> turn, Source source) {
-        this.source = source;
-        this.attempts = attempts;
-        this.compress = compress;
+    private SealedBody(Flow flow, @Nullable Facts known, UnaryOperator<Facts> amendment, Mono<Void> turn) {
+        this.flow = flow;
+        this.known = known;
+        this.amendment = amendment;
         this.turn = turn;
+    }
+
+    public static SealedBody of(Flow flow) {
+        return new SealedBody(flow, null, UnaryOperator.identity(), Mono.empty());
     }
 
     /**
@@ -68,12 +85,14 @@ public final class SealedBody {
      */
     public static SealedBody ofFile(
             Supplier<Flux<ByteBuf>> file, Function<ContentDigest, Facts> factsOf, Compress compress) {
-        return ofAttempts(() -> new Attempt(file.get(), factsOf), compress);
-    }
-
-    /** Makes a body that compresses a file, and learns facts while it reads. Attempts overlap, so each needs its own state. */
-    public static SealedBody ofAttempts(Supplier<Attempt> attempts, Compress compress) {
-        return new SealedBody(attempts, compress, Mono.empty(), Source.STREAM);
+        return of(attempt -> {
+            DigestStage digest = new DigestStage();
+            return file.get()
+                    .transform(digest::apply)
+                    .transform(compress::apply)
+                    .concatWith(attempt.metadata(digest.digest().map(factsOf)))
+                    .transform(attempt::encrypt);
+        });
     }
 
     /**
@@ -93,35 +112,27 @@ public final class SealedBody {
      *     expanded file, or what {@link Facts#digestOfFrames} says
      */
     public static SealedBody ofFrames(Supplier<Flux<ByteBuf>> frames, Supplier<Facts> facts) {
-        return new SealedBody(
-                () -> new Attempt(frames.get(), ignoredDigestOfFrames -> facts.get()),
-                null,
-                Mono.empty(),
-                Source.STREAM);
+        return of(attempt -> attempt.encrypt(Flux.defer(frames).concatWith(attempt.metadata(Mono.fromSupplier(facts)))));
     }
 
     /**
-     * Makes a body of one frame of a few pages, for which somebody waits. It is sealed on the thread that subscribes.
+     * Makes a body of one frame of a few pages, for which somebody waits. It is sealed on the thread that subscribes, because another thread
+     * would take longer to wake up.
      *
      * @param frame lent; it must not change while the body is used
      */
     public static SealedBody ofSmallFrame(byte[] frame, Facts facts) {
-        return new SealedBody(
-                () -> new Attempt(Buffers.of(frame), ignoredDigest -> facts), null, Mono.empty(), Source.SMALL_FRAME);
+        return of(attempt -> attempt.encryptOnThisThread(Buffers.of(frame).concatWith(attempt.metadata(Mono.just(facts)))));
     }
 
     /** Makes a body of the content of another object, which has its facts and its footer already. */
     public static SealedBody ofContent(Supplier<Flux<ByteBuf>> content, Facts facts) {
-        return new SealedBody(
-                () -> new Attempt(Flux.defer(content), ignoredDigest -> facts),
-                null,
-                Mono.empty(),
-                Source.WHOLE_CONTENT);
+        return new SealedBody(attempt -> attempt.encrypt(Flux.defer(content)), facts, UnaryOperator.identity(), Mono.empty());
     }
 
     /** Returns the same body with one fact added or replaced. */
     public SealedBody with(String fact, String value) {
-        return new SealedBody(() -> attempts.get().with(fact, value), compress, turn, source);
+        return new SealedBody(flow, known, facts -> amendment.apply(facts).with(fact, value), turn);
     }
 
     /**
@@ -129,49 +140,19 @@ public final class SealedBody {
      * uploaded before that, because no store shows an incomplete object. If {@code other} fails, the body fails.
      */
     public SealedBody after(Mono<Void> other) {
-        return new SealedBody(attempts, compress, other, source);
+        return new SealedBody(flow, known, amendment, other);
     }
 
-    /** Returns the bytes of the object, given. {@code made} receives the facts before they are written. */
+    /** Returns the bytes of the object, given. {@code made} receives new facts before they are written. */
     Flux<ByteBuf> sealed(SealStage seal, Consumer<Facts> made) {
-        return source == Source.SMALL_FRAME ? seal.applyAtOnce(content(made)) : seal.apply(content(made));
+        return Flux.defer(() -> flow.bytes(new Attempt(seal, made)));
     }
 
-    /** Returns frames, facts and footer. */
-    private Flux<ByteBuf> content(Consumer<Facts> made) {
-        return Flux.defer(() -> {
-            Attempt attempt = attempts.get();
-            if (source == Source.WHOLE_CONTENT) {
-                made.accept(attempt.factsOf().apply(NOT_ASKED));
-                return attempt.source();
-            }
-            if (compress == null) {
-                return ended(attempt.source(), Mono.just(NOT_ASKED).map(attempt.factsOf()), made);
-            }
-            DigestStage digest = new DigestStage();
-            return ended(
-                    attempt.source().transform(digest::apply).transform(compress::apply),
-                    digest.digest().map(attempt.factsOf()),
-                    made);
-        });
-    }
-
-    private Flux<ByteBuf> ended(Flux<ByteBuf> frames, Mono<Facts> facts, Consumer<Facts> made) {
-        return frames.concatWith(turn.then(Mono.empty()))
-                .concatWith(facts.doOnNext(made).map(all -> FactsFrame.write(all.toJson())));
-    }
-
-    /** Returns the facts alone. To do so, it reads the source once. */
+    /** Returns the facts alone. Unless they are known, it reads the source once. */
     Mono<Facts> facts() {
-        return Mono.defer(() -> {
-            Attempt attempt = attempts.get();
-            if (source == Source.WHOLE_CONTENT) {
-                return Mono.just(attempt.factsOf().apply(NOT_ASKED));
-            }
-            DigestStage digest = new DigestStage();
-            return Buffers.drained(digest.apply(attempt.source()))
-                    .then(digest.digest())
-                    .map(attempt.factsOf());
-        });
+        return Mono.justOrEmpty(known).switchIfEmpty(Mono.defer(() -> {
+            AtomicReference<Facts> made = new AtomicReference<>();
+            return Buffers.drained(flow.bytes(new Attempt(null, made::set))).then(Mono.fromSupplier(made::get));
+        }));
     }
 }

@@ -40,7 +40,7 @@ public final class SealedObjects {
     private final Scheduler cpu;
     private final SealedReading reading;
     private final SecondObject seconds;
-    private final EncryptedSegments encryptedSegments;
+    private final WalDecryption walDecryption;
     private final DamageWitness witness;
 
     /** Hears of objects that cannot be read, and have no sound second object. */
@@ -66,32 +66,32 @@ public final class SealedObjects {
         this.cpu = cpu;
         this.reading = new SealedReading(store, cluster, keys, cpu);
         this.seconds = new SecondObject(store, reading);
-        this.encryptedSegments = EncryptedSegments.WITHOUT_KEYS;
+        this.walDecryption = WalDecryption.WITHOUT_KEYS;
         this.witness = DamageWitness.NOBODY;
     }
 
     private SealedObjects(
-            SealedObjects other, SealedReading reading, EncryptedSegments encryptedSegments, DamageWitness witness) {
-        this(other, other.store, reading, encryptedSegments, witness);
+            SealedObjects other, SealedReading reading, WalDecryption walDecryption, DamageWitness witness) {
+        this(other, other.store, reading, walDecryption, witness);
     }
 
     private SealedObjects(
             SealedObjects other,
             ObjectStore store,
             SealedReading reading,
-            EncryptedSegments encryptedSegments,
+            WalDecryption walDecryption,
             DamageWitness witness) {
         this.store = store;
         this.keys = other.keys;
         this.cpu = other.cpu;
         this.reading = reading;
         this.seconds = other.seconds;
-        this.encryptedSegments = encryptedSegments;
+        this.walDecryption = walDecryption;
         this.witness = witness;
     }
 
     /** Returns the same objects, for which {@link io.tidemark.pipeline.catalog.segments.StoredSegments} can also read WAL that pg_tde still encrypts. */
-    public SealedObjects with(EncryptedSegments decryption) {
+    public SealedObjects with(WalDecryption decryption) {
         return new SealedObjects(this, reading, decryption, witness);
     }
 
@@ -100,7 +100,7 @@ public final class SealedObjects {
      * stored, and Zstandard's checksums that it expands to what was compressed. Not for files that go to PostgreSQL.
      */
     public SealedObjects withoutDigests() {
-        return new SealedObjects(this, reading.withoutDigests(), encryptedSegments, witness);
+        return new SealedObjects(this, reading.withoutDigests(), walDecryption, witness);
     }
 
     /**
@@ -108,20 +108,20 @@ public final class SealedObjects {
      * code that looks for damage, or that runs for long.
      */
     public SealedObjects rememberingFacts() {
-        return new SealedObjects(this, reading.rememberingFacts(), encryptedSegments, witness);
+        return new SealedObjects(this, reading.rememberingFacts(), walDecryption, witness);
     }
 
     /** Returns the same objects, which are stored through a decorator of their store. */
     public SealedObjects storedThrough(ObjectStore decorator) {
-        return new SealedObjects(this, decorator, reading, encryptedSegments, witness);
+        return new SealedObjects(this, decorator, reading, walDecryption, witness);
     }
 
     public SealedObjects witnessedBy(DamageWitness other) {
-        return new SealedObjects(this, reading, encryptedSegments, other);
+        return new SealedObjects(this, reading, walDecryption, other);
     }
 
-    public EncryptedSegments encryptedSegments() {
-        return encryptedSegments;
+    public WalDecryption walDecryption() {
+        return walDecryption;
     }
 
     public ObjectStore store() {

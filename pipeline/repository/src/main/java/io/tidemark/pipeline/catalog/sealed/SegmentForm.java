@@ -16,6 +16,6 @@ public record SegmentForm(CatalogName name, Facts facts) {
     }
 
     public SegmentCheck.Extent extent() {
-        return isStreamed() ? SegmentCheck.Extent.PARTIAL : SegmentCheck.Extent.WHOLE;
+        return isStreamed() || facts.json().has("partial") ? SegmentCheck.Extent.PARTIAL : SegmentCheck.Extent.WHOLE;
     }
 }

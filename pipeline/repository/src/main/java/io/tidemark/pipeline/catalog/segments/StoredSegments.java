@@ -1,5 +1,10 @@
 package io.tidemark.pipeline.catalog.segments;
 
+import java.util.function.Consumer;
+import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.wal.SegmentCheck;
+import java.util.HashMap;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
@@ -26,8 +31,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Reads the WAL segments of one system, in whichever form the repository has them: under their normal name, beside a corrupt
- * object, or still encrypted by pg_tde. Every reader of archived WAL uses this class, except for archive-get, which also
- * delivers partial segments.
+ * object, or still encrypted by pg_tde. {@link WalFileReader} reads their content.
  *
  * <p>The methods fail with {@link ObjectMissing} only if a segment is there in no form.
  */
@@ -132,45 +136,55 @@ public final class StoredSegments {
                         .switchIfEmpty(Mono.error(why));
     }
 
-    /** Emits the segment as PostgreSQL reads it; the buffers are given. Fails as {@link io.tidemark.pipeline.catalog.sealed.EncryptedSegments#decrypted} does. */
+    /** Emits the segment as PostgreSQL reads it; the buffers are given. Fails with {@link KeysFailed} if pg_tde's key is needed and not available. */
     public Flux<ByteBuf> content(WalSegmentName segment, WalSegmentSize size) {
-        return archivedContent(segment, size)
-                .onErrorResume(
-                        ObjectMissing.class,
-                        why -> Flux.defer(() -> {
-                            Resumption given = new Resumption(objectOf(segment));
-                            return streamed(segment, why)
-                                    .flatMapMany(new StreamedSegments(objects, system)::content)
-                                    .doOnNext(given::count)
-                                    .onErrorResume(
-                                            again -> streamedSize != null && again instanceof ObjectMissing,
-                                            again -> given.rest(archivedContent(segment, size)));
-                        }));
+        return content(segment, size, facts -> {});
     }
 
-    private Flux<ByteBuf> archivedContent(WalSegmentName segment, WalSegmentSize size) {
-        return Flux.defer(() -> objects.file(objectOf(segment), size.bytes(), facts -> {}))
-                .onErrorResume(
-                        StoredSegments::mayBeElsewhere,
-                        why -> otherForms(segment, why)
-                                .flatMapMany(forms -> forms.get(0).isEncrypted()
-                                        ? decryptedOrStreamed(segment, size, forms)
-                                        : objects.file(forms.get(0).name().objectName(), size.bytes(), facts -> {})));
+    /** @param verified sees the metadata of an archived object that was read to its end */
+    public Flux<ByteBuf> content(WalSegmentName segment, WalSegmentSize size, Consumer<Facts> verified) {
+        return Flux.defer(() -> {
+            ObjectName own = objectOf(segment);
+            WalFileReader reader = new WalFileReader(objects, system, size, new WalFileName.Segment(segment), new OneFlow(own, size, verified));
+            // The segment may be archived, and its pieces deleted, before they are listed.
+            return reader.read(own).onErrorResume(why -> streamedSize != null && why instanceof ObjectMissing, why -> reader.readExactly(own));
+        });
     }
 
-    /** The pieces of a segment stay until it is stored decrypted, and need no key of pg_tde. */
-    private Flux<ByteBuf> decryptedOrStreamed(WalSegmentName segment, WalSegmentSize size, List<SegmentForm> forms) {
-        Resumption given = new Resumption(objectOf(segment));
-        StreamedSegments pieces = new StreamedSegments(objects, system);
-        return objects.encryptedSegments()
-                .decrypted(objects, forms)
-                .doOnNext(given::count)
-                .onErrorResume(
-                        Unreadable::isDamagedOrWithoutKey,
-                        why -> pieces.coverWithin(segment, size)
-                                .filter(StreamedSegments.Cover::isWhole)
-                                .switchIfEmpty(Mono.error(why))
-                                .flatMapMany(cover -> given.rest(pieces.content(cover))));
+    /** Joins the forms of a file into one flow: each goes on where the one before it has failed. */
+    private final class OneFlow implements WalFileReader.Receiver {
+        private final Resumption given;
+        private final WalSegmentSize size;
+        private final Consumer<Facts> verified;
+
+        OneFlow(ObjectName own, WalSegmentSize size, Consumer<Facts> verified) {
+            this.given = new Resumption(own);
+            this.size = size;
+            this.verified = verified;
+        }
+
+        @Override
+        public Flux<ByteBuf> receive(WalFileReader.Form form) {
+            return given.rest(form.content()).doOnNext(given::count);
+        }
+
+        /** The pieces of a segment stay until it is stored decrypted. Beside a corrupt object, they may be deleted at any time. */
+        @Override
+        public Mono<StreamedSegments.Cover> pieces(WalSegmentName segment, Throwable failure) {
+            if (failure instanceof ObjectMissing missing) {
+                return streamed(segment, missing);
+            }
+            StreamedSegments pieces = new StreamedSegments(objects, system);
+            return pieces.isArchived(segment)
+                    .filter(isDecrypted -> !isDecrypted)
+                    .flatMap(any -> pieces.coverWithin(segment, size))
+                    .filter(StreamedSegments.Cover::isWhole);
+        }
+
+        @Override
+        public void verified(Facts metadata) {
+            verified.accept(metadata);
+        }
     }
 
     /**
@@ -187,11 +201,8 @@ public final class StoredSegments {
         return objects.names(ObjectNames.segment(system, segment).value() + ".")
                 .flatMapIterable(name -> ObjectNames.parse(name).stream().toList())
                 .filter(name -> name.kind() == CatalogName.Kind.PARTIAL || name.kind() == CatalogName.Kind.AS_FOUND)
-                .map(name -> name.kind() == CatalogName.Kind.PARTIAL
-                        ? objects.file(name.objectName(), size.bytes(), facts -> {})
-                        : form(name.objectName())
-                                .filter(form -> form.facts().json().has("partial"))
-                                .flatMapMany(form -> objects.encryptedSegments().decrypted(objects, List.of(form))));
+                .map(name -> Flux.defer(() -> new WalFileReader(objects, system, size, new WalFileName.Partial(segment), new OneFlow(name.objectName(), size, facts -> {})).readPartial(name))
+                        .onErrorComplete(ObjectMissing.class));
     }
 
     /** Both errors come before the first byte. */
@@ -210,25 +221,8 @@ public final class StoredSegments {
         return objects.names(normal.value() + ".").collectList().flatMap(others -> {
             return others.stream().anyMatch(name -> name.value().startsWith(ObjectNames.againPrefix(normal)))
                     ? objects.seconds().find(normal, why).flatMap(this::form).map(List::of)
-                    : encrypted(others, why);
+                    : WalFileReader.encryptedForms(objects, why instanceof ObjectMissing ? others : List.of(), SegmentCheck.Extent.WHOLE, new HashMap<>(), why);
         });
     }
 
-    /** Only the metadata tells a partial segment, which never stands for the complete one. */
-    private Mono<List<SegmentForm>> encrypted(List<ObjectName> others, Throwable why) {
-        AtomicReference<Throwable> failure = new AtomicReference<>(why);
-        return Flux.fromIterable(others)
-                .filter(name -> ObjectNames.parse(name)
-                        .filter(parsed -> parsed.original() instanceof CatalogName.AsFound)
-                        .isPresent())
-                .transform(inTurn(
-                        name -> form(name)
-                                .onErrorResume(
-                                        Unreadable::isDamagedOrMissing,
-                                        damage -> Mono.fromRunnable(() -> failure.set(damage))),
-                        1))
-                .filter(form -> !form.facts().json().has("partial"))
-                .collectList()
-                .flatMap(forms -> forms.isEmpty() ? Mono.error(requireNonNull(failure.get())) : Mono.just(forms));
-    }
 }

@@ -207,12 +207,12 @@ public final class KeyLookup {
     }
 
     /** Returns the dangers for this key; none if the server does not tell its attributes. */
-    public Mono<Set<Peril>> perils(UniqueIdentifier id, Instant now) {
+    public Mono<Set<KeyRisk>> perils(UniqueIdentifier id, Instant now) {
         return service.ask(new GetAttributes(id, List.of()))
                 .flatMap(attributes -> isNamedTwice(attributes).map(twice -> {
-                    Set<Peril> perils = Peril.among(attributes, now);
+                    Set<KeyRisk> perils = KeyRisk.among(attributes, now);
                     if (twice) {
-                        perils.add(Peril.NAMESAKES);
+                        perils.add(KeyRisk.NAMESAKES);
                     }
                     return perils;
                 }))

@@ -24,7 +24,7 @@ import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Restorable;
-import io.tidemark.pipeline.restore.log.WalAsFound;
+import io.tidemark.pipeline.restore.log.EncryptedWalCheck;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class ClusterReader {
         }
 
         /** Adds segments that the repository has only in another form: under pg_tde's encryption, or as a second content of the same name. */
-        void countOtherForms(WalAsFound asFound) {
+        void countOtherForms(EncryptedWalCheck asFound) {
             asFound.segments().forEach(segment -> system.insert(segment, segmentSize()));
             system.rivalSegments().forEach(rival -> system.insert(rival, segmentSize()));
         }

@@ -19,7 +19,7 @@ import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.log.RecoveryStop;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
-import io.tidemark.pipeline.restore.log.WalAsFound;
+import io.tidemark.pipeline.restore.log.EncryptedWalCheck;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +58,7 @@ public record Draft(
         LastSegment newest,
         @Nullable Instant lastCommit,
 
-        WalAsFound asFound,
+        EncryptedWalCheck asFound,
         WalBranch branch,
         RecoveryStop stop,
         List<String> notes) {

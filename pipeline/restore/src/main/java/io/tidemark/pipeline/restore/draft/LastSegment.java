@@ -12,7 +12,7 @@ import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.Restorable;
-import io.tidemark.pipeline.restore.log.WalAsFound;
+import io.tidemark.pipeline.restore.log.EncryptedWalCheck;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.time.Instant;
@@ -33,7 +33,7 @@ public record LastSegment(
         @Nullable CorruptSegment corrupt) {
 
     /** Reads the last segment of one branch of the WAL. */
-    record Reader(RestoreSource source, Restorable held, WalSegmentSize size, WalBranch branch, WalAsFound asFound) {
+    record Reader(RestoreSource source, Restorable held, WalSegmentSize size, WalBranch branch, EncryptedWalCheck asFound) {
         LastSegment read(TimelinePath path, RecoveryTarget target) {
             WalSegmentName through = held.unarchived().archivedThrough(branch.wal(), path, size);
             try {

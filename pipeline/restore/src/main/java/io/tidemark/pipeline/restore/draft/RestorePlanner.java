@@ -29,7 +29,7 @@ import io.tidemark.pipeline.restore.history.WalSurvey;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.TargetSearch;
-import io.tidemark.pipeline.restore.log.WalAsFound;
+import io.tidemark.pipeline.restore.log.EncryptedWalCheck;
 import io.tidemark.pipeline.restore.log.WalProof;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -110,7 +110,7 @@ public final class RestorePlanner {
         leaveOutOddSegments(stored);
         Lsn first =
                 stored.backups().stream().map(Header::redo).min(Lsn::compareTo).orElseThrow();
-        WalAsFound asFound = new WalAsFound(source, system, principals);
+        EncryptedWalCheck asFound = new EncryptedWalCheck(source, system, principals);
         asFound.look(stored.system().asFound(), first, stored.segmentSize());
         stored.countOtherForms(asFound);
         StoredCluster cluster = withExactStarts(withOldWal(stored));
@@ -118,7 +118,7 @@ public final class RestorePlanner {
                 .avoiding(cluster.backups(), sound -> draft(cluster.withBackups(sound), asFound));
     }
 
-    private Draft draft(StoredCluster cluster, WalAsFound asFound) {
+    private Draft draft(StoredCluster cluster, EncryptedWalCheck asFound) {
         return timelineOfTransaction(cluster)
                 .map(only ->
                         chooseAndCheck(cluster, goal.withTimeline(only), "the one that has the transaction", asFound))
@@ -178,7 +178,7 @@ public final class RestorePlanner {
      * @param aimed the goal. Its target is a position if a transaction or a restore point was found in the WAL
      * @param why why the timeline in {@code aimed} was chosen; null if no timeline was chosen yet
      */
-    private Draft chooseAndCheck(StoredCluster cluster, RecoveryGoal aimed, @Nullable String why, WalAsFound asFound) {
+    private Draft chooseAndCheck(StoredCluster cluster, RecoveryGoal aimed, @Nullable String why, EncryptedWalCheck asFound) {
         Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
         TargetChoice choosing = new TargetChoice(timelines, cluster.backups(), aimed);
         TargetChoice.Choice chosen = choosing.choose();
@@ -270,7 +270,7 @@ public final class RestorePlanner {
             Header backup,
             RecoveryGoal aimed,
             @Nullable String why,
-            WalAsFound asFound,
+            EncryptedWalCheck asFound,
             BackupElsewhere elsewhere) {
         List<Header> others =
                 cluster.backups().stream().filter(one -> !one.equals(backup)).toList();
@@ -297,7 +297,7 @@ public final class RestorePlanner {
             Timelines timelines,
             TargetChoice.Choice choice,
             WalBranch branch,
-            WalAsFound asFound) {
+            EncryptedWalCheck asFound) {
         WalReach wal = branch.wal();
         Lsn end = wal.end(timelines.size());
         WalProof proof = new WalProof(

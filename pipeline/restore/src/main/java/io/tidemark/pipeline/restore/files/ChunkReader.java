@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.files;
 
+import java.util.function.Function;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -44,32 +45,21 @@ public final class ChunkReader {
     }
 
     /**
-     * Reads neighbouring chunks with one request.
+     * Gets and decrypts neighbouring chunks with one request.
      *
-     * @param memory where the chunks are decompressed
-     * @param use is called for each chunk on the CPU scheduler, for a few at once. The buffer is lent until the returned {@code
-     *     Mono} completes. Must not read from the repository, because that could wait for itself
+     * @param use gets their compressed frames, lent until the returned {@code Mono} completes. It must not read from the repository, because that
+     *     could wait for itself
      */
-    Mono<Void> read(ChunkRun run, ChunkMemory memory, BiFunction<ChunkReference, ByteBuffer, Mono<Void>> use) {
+    Mono<Void> getAndDecrypt(ChunkRun run, Function<byte[], Mono<Void>> use) {
         return Mono.defer(() -> {
             ManifestLine.Pack pack = stored.pack(run.pack());
-            ObjectName name = stored.nameOf(pack);
-            return packs.during(
-                    name,
-                    run.range(),
-                    pack.objectLength(),
-                    frames -> Flux.fromIterable(run.chunks())
-                            .transform(sideBySide(
-                                    chunk -> expanded(name, chunk, frames, run, memory)
-                                            .flatMap(plain -> use.apply(chunk, plain)
-                                                    .doOnSuccess(used -> memory.giveBack(plain))),
-                                    EXPANDED_AT_ONCE))
-                            .then());
+            return packs.during(stored.nameOf(pack), run.range(), pack.objectLength(), use);
         });
     }
 
-    private Mono<ByteBuffer> expanded(
-            ObjectName pack, ChunkReference chunk, byte[] frames, ChunkRun run, ChunkMemory memory) {
+    /** Emits one chunk of these frames, on the CPU scheduler. The caller gives the buffer back to the memory. */
+    Mono<ByteBuffer> expand(ChunkRun run, byte[] frames, ChunkReference chunk, ChunkMemory memory) {
+        ObjectName pack = stored.nameOf(stored.pack(run.pack()));
         int at = Math.toIntExact(chunk.offset() - run.range().offset());
         return Mono.fromCallable(() -> StoredChunks.expanded(pack, chunk, frames, at, memory::take))
                 .subscribeOn(cpu);

@@ -184,7 +184,7 @@ public final class FileRestorer {
     }
 
     private void fill(Assembly one, Part part, byte[] chunk) {
-        compare(one.file, part, one.parts.pages(), ByteBuffer.wrap(chunk));
+        checkPages(one.file, part, one.parts.pages(), ByteBuffer.wrap(chunk));
         for (Extent extent : part.extents()) {
             System.arraycopy(
                     chunk, (int) extent.offsetInChunk(), one.content, (int) extent.offset(), (int) extent.length());
@@ -323,33 +323,27 @@ public final class FileRestorer {
         return Flux.fromIterable(zeros)
                 .transform(inTurn(part -> writeZeros(part, change, into)))
                 .thenMany(Flux.fromIterable(ChunkRun.of(stored.keySet(), reading.rangeBytes())))
-                .transform(sideBySide(
-                        run -> chunks.read(
-                                run,
-                                change == FileChange.NONE ? memory : arrays,
-                                (chunk, bytes) -> write(file, part(stored, chunk), parts.pages(), change, bytes, into)),
-                        reading.parallel(),
-                        1))
+                .transform(sideBySide(run -> out(file, run, stored, parts.pages(), change, into), reading.parallel(), 1))
                 .then();
     }
 
-    private static Part part(Map<ChunkReference, Part> stored, ChunkReference chunk) {
-        return requireNonNull(stored.get(chunk));
+    /** A restore's files: get, decrypt, expand, check, encrypt as pg_tde does, and write. Several runs of chunks do this side by side. */
+    private Mono<Void> out(StoredFile file, ChunkRun run, Map<ChunkReference, Part> parts, PageList pages, FileChange change, SafeDirectory.OpenFile into) {
+        ChunkMemory buffers = change == FileChange.NONE ? memory : arrays;
+        return chunks.getAndDecrypt(run, frames -> Flux.fromIterable(run.chunks()).transform(sideBySide(chunk -> {
+            Part part = requireNonNull(parts.get(chunk));
+            return chunks.expand(run, frames, chunk, buffers)
+                    .doOnNext(plain -> checkPages(file, part, pages, plain))
+                    .flatMap(plain -> encryptAndWrite(part, change, plain, into).thenReturn(plain))
+                    .doOnNext(buffers::giveBack);
+        }, ChunkReader.EXPANDED_AT_ONCE)).then());
     }
 
-    private Mono<Void> write(
-            StoredFile file,
-            Part part,
-            PageList pages,
-            FileChange change,
-            ByteBuffer bytes,
-            SafeDirectory.OpenFile into) {
-        compare(file, part, pages, bytes);
-        Mono<Void> written = change == FileChange.NONE
-                ? onFiles(() -> place(part.extents(), bytes, into))
-                : writeChanged(part.extents(), change, ChunkMemory.arrayOf(bytes), into)
-                        .then();
-        return written.doOnSuccess(nothing -> used(part));
+    private Mono<?> encryptAndWrite(Part part, FileChange change, ByteBuffer plain, SafeDirectory.OpenFile into) {
+        Mono<?> written = change == FileChange.NONE
+                ? onFiles(() -> place(part.extents(), plain, into))
+                : writeChanged(part.extents(), change, ChunkMemory.arrayOf(plain), into);
+        return written.doOnSuccess(any -> used(part));
     }
 
     /** Counts chunks that compress badly as more steps, because they take longer. */
@@ -464,7 +458,7 @@ public final class FileRestorer {
         } while (left > 0);
     }
 
-    private void compare(StoredFile file, Part part, PageList pages, ByteBuffer bytes) {
+    private void checkPages(StoredFile file, Part part, PageList pages, ByteBuffer bytes) {
         if (pages.size() == 0) {
             return;
         }

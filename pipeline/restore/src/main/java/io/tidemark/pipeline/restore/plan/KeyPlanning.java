@@ -16,7 +16,7 @@ import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.log.WalAsFound;
+import io.tidemark.pipeline.restore.log.EncryptedWalCheck;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
@@ -289,7 +289,7 @@ final class KeyPlanning {
      * Fails if archive-get may be unable to rewrite a segment. Under another principal key it must rewrite each segment, and it
      * cannot if the segment cannot be read to its end.
      */
-    private void requireRewritable(ReplayedKeys changes, WalAsFound closed) {
+    private void requireRewritable(ReplayedKeys changes, EncryptedWalCheck closed) {
         if (choice.named().isEmpty()) {
             return;
         }

@@ -33,6 +33,6 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
 
     /** Returns the same repository, whose WAL is read with these keys where pg_tde still encrypts it. */
     public RestoreSource decryptingWith(PrincipalKeys principals) {
-        return new RestoreSource(name, store, objects.with(new SegmentDecryption(() -> principals)), pageDigests);
+        return new RestoreSource(name, store, objects.with(new SegmentDecryption(principals::orNone)), pageDigests);
     }
 }

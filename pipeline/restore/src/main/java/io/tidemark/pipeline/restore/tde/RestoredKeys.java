@@ -219,7 +219,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
             WalSegmentName segment, @Nullable WalRangeTable origins, Supplier<Flux<ByteBuf>> stored) {
         return origins == null
                 ? stored.get()
-                : new WalCipherStage(origins, segment, cluster.segmentSize()).open(stored.get());
+                : new WalCipherStage(origins, segment, cluster.segmentSize()).decrypt(stored.get());
     }
 
     private FileChange changeOfOther(StoredFile file, List<PageSpan> zeros) {

@@ -13,7 +13,7 @@ import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Choice;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipService;
-import io.tidemark.pipeline.keys.kmip.Peril;
+import io.tidemark.pipeline.keys.kmip.KeyRisk;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
@@ -49,7 +49,7 @@ public final class KeyFetch {
      */
     public record Shown(
             Entry entry,
-            Set<Peril> perils,
+            Set<KeyRisk> perils,
             int bytes,
             @Nullable CheckValue checkValue) {}
 
@@ -60,7 +60,7 @@ public final class KeyFetch {
         }
         KeyLookup lookup = new KeyLookup(service);
         Entry entry = await(lookup.one(choice));
-        Set<Peril> perils = await(lookup.perils(entry.id(), clock.instant()));
+        Set<KeyRisk> perils = await(lookup.perils(entry.id(), clock.instant()));
         try (ManagedObject object =
                 await(object(entry, how).onErrorMap(KeysFailed.class, failure -> explained(failure, perils)))) {
             byte[] key = object.key().material().insecureCopy();
@@ -76,9 +76,9 @@ public final class KeyFetch {
     }
 
     /** Explains a refusal. Servers give the same reason for a key that may not leave them as for the key of another owner. */
-    private static KeysFailed explained(KeysFailed failure, Set<Peril> perils) {
+    private static KeysFailed explained(KeysFailed failure, Set<KeyRisk> perils) {
         return perils.stream()
-                .filter(Peril::keepsTheKeyInside)
+                .filter(KeyRisk::keepsTheKeyInside)
                 .filter(peril -> failure.reason() == KeysFailed.Reason.DENIED)
                 .findFirst()
                 .map(peril -> new KeysFailed(

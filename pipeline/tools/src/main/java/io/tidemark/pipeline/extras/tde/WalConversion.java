@@ -135,11 +135,11 @@ public final class WalConversion {
         WalCipherStage cipher = new WalCipherStage(ranges, segment.segment(), size);
         Flux<ByteBuf> bytes = new FileSource(segment.file(), files).bytes();
         Flux<ByteBuf> plain =
-                written(segment, cipher, cipher.open(bytes)).flatMapMany(upToThere -> upToThere.open(bytes));
+                written(segment, cipher, cipher.decrypt(bytes)).flatMapMany(upToThere -> upToThere.decrypt(bytes));
         return to.write(checked(segment, plain, judge)
                 .onErrorResume(
                         IntegrityFailed.class,
-                        failed -> unfinished(segment, ranges, size, cipher.open(bytes))
+                        failed -> unfinished(segment, ranges, size, cipher.decrypt(bytes))
                                 .defaultIfEmpty(found == Coverage.ENCRYPTED ? opened(failed) : failed)
                                 .flatMap(Mono::error)));
     }
@@ -190,7 +190,7 @@ public final class WalConversion {
             }
             WalCipherStage cipher = new WalCipherStage(ranges, segment.segment(), size);
             Flux<ByteBuf> plain = checked(segment, new FileSource(segment.file(), files).bytes(), WalConversion::whole);
-            return to.write(written(segment, cipher, plain).flatMapMany(upToThere -> upToThere.close(plain)));
+            return to.write(written(segment, cipher, plain).flatMapMany(upToThere -> upToThere.encrypt(plain)));
         });
     }
 
@@ -223,7 +223,7 @@ public final class WalConversion {
                 throw notCovered(name.toString());
             }
             Segment segment = new Segment(Path.of(name.toString()), new WalFileName.Segment(name));
-            return to.write(new WalCipherStage(ranges, name, size).close(checked(segment, plain, telling(damaged))))
+            return to.write(new WalCipherStage(ranges, name, size).encrypt(checked(segment, plain, telling(damaged))))
                     .thenReturn(found);
         });
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import java.util.function.UnaryOperator;
+import io.tidemark.pipeline.stage.DigestStage;
 import com.google.gson.JsonPrimitive;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
@@ -22,7 +24,7 @@ import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
-import io.tidemark.pipeline.tde.AsFoundSegment;
+import io.tidemark.pipeline.tde.EncryptedSegment;
 import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.KnownPostgres;
 import io.tidemark.pipeline.wal.SegmentCheck;
@@ -42,10 +44,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Makes the compressed and sealed form of a segment out of plain WAL. The WAL may come from pg_wal, or from an object that was
- * stored as it was found. On the way the WAL is checked, and what is learned of it is stored with it as facts.
+ * Turns a WAL segment into the object that repositories store. The segment comes from pg_wal, or from an object that pg_tde still encrypts.
+ * The results of its check become the object's metadata.
  */
-final class SegmentBody {
+final class SegmentFlow {
     private final SystemIdentifier system;
     private final int postgres;
     private final String tool;
@@ -66,11 +68,11 @@ final class SegmentBody {
             Extent extent,
             Node node,
             @Nullable CaptureName capture,
-            @Nullable AsFoundSegment asFound,
+            @Nullable EncryptedSegment asFound,
             @Nullable Instant modified) {}
 
     /** @param postgres major version of the server; 0 if it is not known */
-    SegmentBody(SystemIdentifier system, int postgres, String tool, Clock clock, Compress compress, EventLog events) {
+    SegmentFlow(SystemIdentifier system, int postgres, String tool, Clock clock, Compress compress, EventLog events) {
         this.system = system;
         this.postgres = postgres;
         this.tool = tool;
@@ -79,30 +81,34 @@ final class SegmentBody {
         this.events = events;
     }
 
-    /** @param plaintext of the whole segment, given; subscribed to once for each attempt to store it */
-    SealedBody of(Segment segment, TimelineHistory history, Supplier<Flux<ByteBuf>> plaintext) {
-        AtomicBoolean told = new AtomicBoolean();
-        return SealedBody.ofAttempts(() -> attempt(segment, history, plaintext.get(), told), compress);
-    }
-
-    /** @param told whether an attempt has reported already what is unusual about the segment */
-    private SealedBody.Attempt attempt(
-            Segment segment, TimelineHistory history, Flux<ByteBuf> plaintext, AtomicBoolean told) {
-        AtomicReference<SegmentReport> report = new AtomicReference<>();
-        LogInspector inspector = new LogInspector();
-        return new SealedBody.Attempt(checked(plaintext, check(segment, history, inspector), report), digest -> {
-            SegmentReport found = report.get();
-            if (found == null) {
-                throw new IllegalStateException("metadata of a segment that was not read");
-            }
-            if (!told.getAndSet(true)) {
-                tell(segment, found);
-            }
-            return inspected(facts(digest, segment, found), segment, found, inspector);
+    /**
+     * A segment in. Each repository runs these stages for itself while {@link RepositoryPush} puts the object, and again for each attempt.
+     *
+     * @param file as the server has written it, given; each subscription reads it anew
+     * @param decrypt removes pg_tde's encryption, if there is any
+     */
+    SealedBody in(Segment segment, TimelineHistory history, Flux<ByteBuf> file, UnaryOperator<Flux<ByteBuf>> decrypt) {
+        AtomicBoolean isReported = new AtomicBoolean();
+        return SealedBody.of(attempt -> {
+            LogInspector records = new LogInspector();
+            CheckWal check = check(segment, history, records);
+            DigestStage digest = new DigestStage();
+            Mono<Facts> metadata = Mono.zip(check.report(), digest.digest(), (report, content) -> {
+                if (!isReported.getAndSet(true)) {
+                    reportUnusual(segment, report);
+                }
+                return inspected(facts(content, segment, report), segment, report, records);
+            });
+            return file.transform(decrypt)
+                    .transform(check::apply)
+                    .transform(digest::apply)
+                    .transform(compress::apply)
+                    .concatWith(attempt.metadata(metadata.single()))
+                    .transform(attempt::encrypt);
         });
     }
 
-    private void tell(Segment segment, SegmentReport found) {
+    private void reportUnusual(Segment segment, SegmentReport found) {
         found.badRecords()
                 .forEach(lsn -> events.report(Event.of(ArchiveEvent.DAMAGED_RECORD)
                         .with("file", segment.name())
@@ -119,11 +125,11 @@ final class SegmentBody {
 
     /** Returns what is wrong with the plaintext, given: also a single damaged record. Empty if it is the segment. */
     Mono<IntegrityFailed> fault(Segment segment, TimelineHistory history, Flux<ByteBuf> plaintext) {
-        AtomicReference<SegmentReport> report = new AtomicReference<>();
-        return Buffers.drained(checked(plaintext, check(segment, history, null), report))
-                .then(Mono.defer(() -> Mono.justOrEmpty(Optional.ofNullable(report.get())
-                        .flatMap(found -> found.badRecords().stream().findFirst())
-                        .map(lsn -> new IntegrityFailed("the record at " + lsn + " is damaged")))))
+        CheckWal check = check(segment, history, null);
+        return Buffers.drained(check.apply(plaintext))
+                .then(check.report())
+                .flatMap(found -> Mono.justOrEmpty(found.badRecords().stream().findFirst()))
+                .map(lsn -> new IntegrityFailed("the record at " + lsn + " is damaged"))
                 .onErrorResume(IntegrityFailed.class, Mono::just)
                 // An unknown magic number may be noise.
                 .onErrorResume(
@@ -131,21 +137,13 @@ final class SegmentBody {
                         unknown -> Mono.just(new IntegrityFailed(String.valueOf(unknown.getMessage()), unknown)));
     }
 
-    private SegmentCheck check(Segment segment, TimelineHistory history, @Nullable SelectiveReading reading) {
-        return SegmentCheck.ofServer(segment.name(), segment.extent(), system.value(), history, postgres, reading);
+    private CheckWal check(Segment segment, TimelineHistory history, @Nullable SelectiveReading reading) {
+        return new CheckWal(SegmentCheck.ofServer(segment.name(), segment.extent(), system.value(), history, postgres, reading));
     }
 
-    /** Checks the plaintext of a segment while it passes. All WAL that is stored in plain goes through here. */
-    private static Flux<ByteBuf> checked(
-            Flux<ByteBuf> plaintext, SegmentCheck segmentCheck, AtomicReference<SegmentReport> report) {
-        CheckWal check = new CheckWal(segmentCheck);
-        return plaintext
-                .transform(check::apply)
-                .concatWith(check.report().doOnNext(report::set).then(Mono.empty()));
-    }
 
     private Facts facts(ContentDigest digest, Segment segment, SegmentReport found) {
-        AsFoundSegment asFound = segment.asFound();
+        EncryptedSegment asFound = segment.asFound();
         // A restore concludes from this time which commits a segment can contain. So a conversion keeps the time of
         // archiving.
         Instant archived = asFound == null ? clock.instant() : asFound.archived();
@@ -188,7 +186,7 @@ final class SegmentBody {
      * Makes the sealed form of a segment that is stored as it was found. It cannot be read yet, so the facts say only its name,
      * its server and which key files decrypt it.
      */
-    SealedBody asFound(Segment segment, WalSegmentSize size, Supplier<Flux<ByteBuf>> found) {
+    SealedBody stillEncrypted(Segment segment, WalSegmentSize size, Supplier<Flux<ByteBuf>> found) {
         CaptureName capture = segment.capture();
         if (capture == null) {
             throw new IllegalArgumentException(

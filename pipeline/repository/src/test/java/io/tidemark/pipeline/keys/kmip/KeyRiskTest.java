@@ -14,11 +14,11 @@ import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class PerilTest {
+final class KeyRiskTest {
     private static final Instant NOW = Instant.parse("2026-12-18T03:00:00Z");
 
-    private static Set<Peril> of(Attribute... attributes) {
-        return Peril.among(Attributes.of(attributes), NOW);
+    private static Set<KeyRisk> of(Attribute... attributes) {
+        return KeyRisk.among(Attributes.of(attributes), NOW);
     }
 
     private static Attribute link(int type) {
@@ -30,12 +30,12 @@ final class PerilTest {
 
     @Test
     void aRuleToRotate_isFoundInEveryForm() {
-        assertThat(of(Attribute.of(new Interval(Tag.ROTATE_INTERVAL, 86_400)))).containsExactly(Peril.ROTATES);
+        assertThat(of(Attribute.of(new Interval(Tag.ROTATE_INTERVAL, 86_400)))).containsExactly(KeyRisk.ROTATES);
         assertThat(of(Attribute.of(new BooleanItem(Tag.ROTATE_AUTOMATIC, true))))
-                .containsExactly(Peril.ROTATES);
-        assertThat(of(Attribute.custom("rotate-interval", "86400"))).containsExactly(Peril.ROTATES);
+                .containsExactly(KeyRisk.ROTATES);
+        assertThat(of(Attribute.custom("rotate-interval", "86400"))).containsExactly(KeyRisk.ROTATES);
         assertThat(of(Attribute.custom("unsupported-2_1-attribute", "{\"RotateInterval\":86400}")))
-                .containsExactly(Peril.ROTATES);
+                .containsExactly(KeyRisk.ROTATES);
     }
 
     @Test
@@ -51,15 +51,15 @@ final class PerilTest {
 
     @Test
     void bothEndsOfAReKey_areSeenByTheirLinks() {
-        assertThat(of(link(0x106))).containsExactly(Peril.REPLACED);
-        assertThat(of(link(0x107))).containsExactly(Peril.REPLACES);
+        assertThat(of(link(0x106))).containsExactly(KeyRisk.REPLACED);
+        assertThat(of(link(0x107))).containsExactly(KeyRisk.REPLACES);
         assertThat(of(link(0x105))).isEmpty();
     }
 
     @Test
     void aDateOfDeactivation_isAPerilWhenItIsNear_andAfterIt() {
         for (int days : new int[] {-400, 1, 89}) {
-            assertThat(of(deactivation(NOW.plus(Duration.ofDays(days))))).containsExactly(Peril.DEACTIVATES);
+            assertThat(of(deactivation(NOW.plus(Duration.ofDays(days))))).containsExactly(KeyRisk.DEACTIVATES);
         }
         assertThat(of(deactivation(NOW.plus(Duration.ofDays(91))))).isEmpty();
         assertThat(of(deactivation(Instant.EPOCH))).as("not set").isEmpty();
@@ -74,7 +74,7 @@ final class PerilTest {
         assertThat(of(
                         Attribute.of(new BooleanItem(Tag.SENSITIVE, true)),
                         Attribute.of(new BooleanItem(Tag.EXTRACTABLE, false))))
-                .containsExactlyInAnyOrder(Peril.SENSITIVE, Peril.NOT_EXTRACTABLE);
+                .containsExactlyInAnyOrder(KeyRisk.SENSITIVE, KeyRisk.NOT_EXTRACTABLE);
         assertThat(of(
                         Attribute.of(new BooleanItem(Tag.SENSITIVE, false)),
                         Attribute.of(new BooleanItem(Tag.EXTRACTABLE, true))))

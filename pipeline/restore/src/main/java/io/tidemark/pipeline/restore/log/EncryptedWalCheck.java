@@ -1,5 +1,10 @@
 package io.tidemark.pipeline.restore.log;
 
+import io.tidemark.pipeline.tde.EncryptedWal;
+import java.util.concurrent.atomic.AtomicLong;
+import io.tidemark.pipeline.stage.Buffers;
+import io.netty.buffer.ByteBuf;
+import io.tidemark.pipeline.wal.WalPageHeader;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
@@ -16,8 +21,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.pipeline.tde.AsFoundKeys;
-import io.tidemark.pipeline.tde.AsFoundSegment;
+import io.tidemark.pipeline.tde.EncryptedSegment;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.SegmentDecryption;
@@ -42,22 +46,22 @@ import reactor.core.publisher.Mono;
  * <p>archive-get opens such segments during the recovery. A plan counts on them if their keys can be had now, and tries this
  * before anything is written.
  */
-public final class WalAsFound {
+public final class EncryptedWalCheck {
     private static final int AT_ONCE = 16;
     private final RestoreSource source;
     private final SystemIdentifier system;
     private final PrincipalKeys principals;
-    private final SortedMap<WalSegmentName, List<AsFoundSegment>> segments = new TreeMap<>();
+    private final SortedMap<WalSegmentName, List<EncryptedSegment>> segments = new TreeMap<>();
     private final List<String> unusable = new ArrayList<>();
 
     /** An object, or the reason why it cannot be used. */
     private record Looked(
             CatalogName name,
-            @Nullable AsFoundSegment found,
+            @Nullable EncryptedSegment found,
             @Nullable Throwable why) {}
 
     /** @param principals asked only if the repository does not have the internal keys */
-    public WalAsFound(RestoreSource source, SystemIdentifier system, PrincipalKeys principals) {
+    public EncryptedWalCheck(RestoreSource source, SystemIdentifier system, PrincipalKeys principals) {
         this.source = source;
         this.system = system;
         this.principals = principals;
@@ -80,8 +84,8 @@ public final class WalAsFound {
     private Mono<Looked> look(CatalogName name) {
         return source.objects()
                 .facts(name.objectName())
-                .map(facts -> new Looked(name, AsFoundSegment.of(name, facts), null))
-                .onErrorResume(WalAsFound::isDamage, why -> Mono.just(new Looked(name, null, why)));
+                .map(facts -> new Looked(name, EncryptedSegment.of(name, facts), null))
+                .onErrorResume(EncryptedWalCheck::isDamage, why -> Mono.just(new Looked(name, null, why)));
     }
 
     private static boolean isDamage(Throwable error) {
@@ -91,7 +95,7 @@ public final class WalAsFound {
     }
 
     private void take(Looked looked, WalSegmentSize size) {
-        AsFoundSegment found = looked.found();
+        EncryptedSegment found = looked.found();
         if (found == null) {
             unusable.add(looked.name().objectName() + " cannot be used: " + looked.why());
         } else if (found.extent() == Extent.WHOLE && found.size().equals(size)) {
@@ -128,28 +132,31 @@ public final class WalAsFound {
      * @throws IntegrityFailed if they do not fit
      */
     public void requireOpen(List<WalSegmentName> needed) {
-        try (AsFoundKeys keys = new AsFoundKeys(new CaptureReader(source.objects(), system), principals)) {
-            List<Closed> closed = awaitList(Flux.fromIterable(needed)
-                    .transform(sideBySideInOrder(segment -> closed(segment, keys), AT_ONCE, 1)));
-            if (!closed.isEmpty()) {
-                throw refused(closed);
+        try (EncryptedWal wal = new EncryptedWal(source.objects(), system, principals)) {
+            List<Failure> failures = awaitList(Flux.fromIterable(needed)
+                    .transform(sideBySideInOrder(segment -> tryToDecrypt(segment, wal), AT_ONCE, 1)));
+            if (!failures.isEmpty()) {
+                throw refused(failures);
             }
         }
     }
 
     /** A segment, and why none of its objects can be opened. */
-    private record Closed(WalSegmentName segment, Throwable why) {}
+    private record Failure(WalSegmentName segment, Throwable why) {}
 
-    /** Empty if one of the objects can be opened. */
-    private Mono<Closed> closed(WalSegmentName segment, AsFoundKeys keys) {
-        return SegmentDecryption.firstReadable(source.objects(), requireNonNull(segments.get(segment)), keys)
-                .then(Mono.<Closed>empty())
-                .onErrorResume(Unreadable::isDamagedOrWithoutKey, why -> Mono.just(new Closed(segment, why)));
+    /** Empty if the first page can be decrypted, which shows that the keys fit. */
+    private Mono<Failure> tryToDecrypt(WalSegmentName segment, EncryptedWal wal) {
+        AtomicLong read = new AtomicLong();
+        Flux<ByteBuf> content = wal.oneOf(requireNonNull(segments.get(segment)), (corrupt, why) -> {}).flatMapMany(wal::content);
+        return Buffers.used(content, buffer -> read.addAndGet(buffer.readableBytes()))
+                .takeUntil(any -> read.get() >= WalPageHeader.PAGE_BYTES)
+                .then(Mono.<Failure>empty())
+                .onErrorResume(Unreadable::isDamagedOrWithoutKey, why -> Mono.just(new Failure(segment, why)));
     }
 
-    private static TidemarkException refused(List<Closed> closed) {
-        Closed first = closed.get(0);
-        String message = "WAL " + first.segment() + (closed.size() == 1 ? "" : " and " + (closed.size() - 1) + " more")
+    private static TidemarkException refused(List<Failure> failures) {
+        Failure first = failures.get(0);
+        String message = "WAL " + first.segment() + (failures.size() == 1 ? "" : " and " + (failures.size() - 1) + " more")
                 + " on the way to the target, stored under pg_tde's encryption, cannot be decrypted: "
                 + first.why().getMessage();
         String before = "you can restore to an earlier point: --lsn with a position in an earlier segment";

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * A reason why pg_tde cannot use a key, or may not be able to use it later. pg_tde searches the key by name at every start and
  * needs its bytes. Many servers tell only some of these reasons, or none.
  */
-public enum Peril {
+public enum KeyRisk {
     /** The server has a rule to replace the key regularly. */
     ROTATES("its server replaces it regularly: then another key gets its name, and pg_tde no longer starts"),
     /** The key has a link to its successor. */
@@ -50,7 +50,7 @@ public enum Peril {
 
     private final String words;
 
-    Peril(String words) {
+    KeyRisk(String words) {
         this.words = words;
     }
 
@@ -63,8 +63,8 @@ public enum Peril {
         return this == SENSITIVE || this == NOT_EXTRACTABLE;
     }
 
-    public static Set<Peril> among(Attributes attributes, Instant now) {
-        Set<Peril> found = EnumSet.noneOf(Peril.class);
+    public static Set<KeyRisk> among(Attributes attributes, Instant now) {
+        Set<KeyRisk> found = EnumSet.noneOf(KeyRisk.class);
         for (Attribute one : attributes.list()) {
             TtlvItem value = one.value();
             Tag tag = value.tag();
@@ -90,7 +90,7 @@ public enum Peril {
                 && date.instant().isBefore(now.plus(SOON));
     }
 
-    private static void ofLink(int type, Set<Peril> found) {
+    private static void ofLink(int type, Set<KeyRisk> found) {
         if (type == REPLACEMENT_OBJECT) {
             found.add(REPLACED);
         } else if (type == REPLACED_OBJECT) {

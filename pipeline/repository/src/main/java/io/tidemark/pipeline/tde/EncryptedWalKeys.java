@@ -21,7 +21,7 @@ import reactor.util.function.Tuple2;
  * <p>If a key provider does not answer, it is asked again for the next segment, until a minute has been lost in this way. So a
  * long outage does not delay every segment.
  */
-public final class AsFoundKeys implements AutoCloseable {
+final class EncryptedWalKeys implements AutoCloseable {
     private static final long MOST_IN_VAIN = Duration.ofMinutes(1).toMillis();
 
     private final CapturedKeys keys;
@@ -31,12 +31,12 @@ public final class AsFoundKeys implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param principals used only if the internal keys were not stored */
-    public AsFoundKeys(CaptureReader captures, PrincipalKeys principals) {
+    EncryptedWalKeys(CaptureReader captures, PrincipalKeys principals) {
         this.keys = new CapturedKeys(captures, principals);
     }
 
     /** Returns the keys for a segment, lent until this is closed. Fails with {@link KeysFailed} if they are not available. */
-    public Mono<InternalKeys> of(AsFoundSegment segment) {
+    Mono<InternalKeys> of(EncryptedSegment segment) {
         List<Object> which = List.of(segment.name().node(), segment.capture());
         return asked.computeIfAbsent(
                         which,
@@ -59,7 +59,7 @@ public final class AsFoundKeys implements AutoCloseable {
                 .doOnNext(keys -> requireRange(keys, segment));
     }
 
-    private static boolean opens(WalRangeTable ranges, AsFoundSegment segment) {
+    private static boolean opens(WalRangeTable ranges, EncryptedSegment segment) {
         WalSegmentName name = segment.segment();
         return ranges.part(
                         new WalLocation(name.timeline(), name.start(segment.size())),
@@ -68,7 +68,7 @@ public final class AsFoundKeys implements AutoCloseable {
     }
 
     /** Refuses a segment whose own range has a damaged key. Segments in other ranges can still be decrypted. */
-    private static void requireRange(InternalKeys keys, AsFoundSegment segment) {
+    private static void requireRange(InternalKeys keys, EncryptedSegment segment) {
         if (!opens(keys.wal(), segment)) {
             throw new KeysFailed(
                     "the key of " + segment.segment() + " was damaged in " + TdeFiles.DIRECTORY + "/"

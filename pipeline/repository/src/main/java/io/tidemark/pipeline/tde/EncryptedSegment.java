@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param capture the capture with the keys that the segment was written with
  * @param archived when it was archived; nothing in it was committed later
  */
-public record AsFoundSegment(
+public record EncryptedSegment(
         ObjectName objectName,
         CatalogName.AsFound name,
         Extent extent,
@@ -34,7 +34,7 @@ public record AsFoundSegment(
      * @param name whose original is an encrypted segment
      * @throws IntegrityFailed if the facts describe something else
      */
-    public static AsFoundSegment of(CatalogName name, Facts facts) {
+    public static EncryptedSegment of(CatalogName name, Facts facts) {
         long size = facts.size();
         String capture = facts.text("tdeCapture").filter(CaptureName::isValid).orElse("");
         if (!facts.text("state").equals(Optional.of(WalState.AS_FOUND.toString()))
@@ -45,7 +45,7 @@ public record AsFoundSegment(
                     name.objectName() + " is not an encrypted WAL segment, according to its metadata: " + facts);
         }
         boolean partial = facts.json().has("partial");
-        return new AsFoundSegment(
+        return new EncryptedSegment(
                 name.objectName(),
                 (CatalogName.AsFound) name.original(),
                 partial ? Extent.PARTIAL : Extent.WHOLE,

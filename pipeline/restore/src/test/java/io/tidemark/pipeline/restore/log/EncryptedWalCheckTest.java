@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Restores with WAL that was archived while the principal key was not available, and that is still stored under pg_tde's
  * encryption.
  */
-final class WalAsFoundTest {
+final class EncryptedWalCheckTest {
     private static final WalSegmentName OUTAGE = Wal.segment(1, 6);
     private static final KeySources NO_KEYS = TdeOrigin.sources(null, Map.of());
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+import io.tidemark.pipeline.tde.EncryptedWal;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -10,7 +12,7 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
-import io.tidemark.pipeline.tde.AsFoundSegment;
+import io.tidemark.pipeline.tde.EncryptedSegment;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -26,11 +28,11 @@ import reactor.core.publisher.Mono;
  * the form in which archive-push would have stored them if it had had the key. The encrypted object stays. Works on the
  * segments of one cluster; close it to wipe the keys.
  */
-public final class AsFoundConversion implements AutoCloseable {
+public final class EncryptedWalConversion implements AutoCloseable {
     private final Repository repository;
     private final SystemIdentifier system;
-    private final AsFoundWal asFound;
-    private final SegmentBody segments;
+    private final EncryptedWal encrypted;
+    private final SegmentFlow segments;
     private final EventLog events;
 
     /** What became of a segment. */
@@ -44,7 +46,7 @@ public final class AsFoundConversion implements AutoCloseable {
      * @param principals asked only if the repository has no internal keys of pg_tde
      * @param tool name and version of Tidemark, for the stored facts
      */
-    public AsFoundConversion(
+    public EncryptedWalConversion(
             Repository repository,
             SystemIdentifier system,
             PrincipalKeys principals,
@@ -54,8 +56,8 @@ public final class AsFoundConversion implements AutoCloseable {
             EventLog events) {
         this.repository = repository;
         this.system = system;
-        this.asFound = new AsFoundWal(repository, system, principals, events);
-        this.segments = new SegmentBody(system, 0, tool, clock, compress, events);
+        this.encrypted = new EncryptedWal(repository.objects(), system, principals);
+        this.segments = new SegmentFlow(system, 0, tool, clock, compress, events);
         this.events = events;
     }
 
@@ -64,7 +66,17 @@ public final class AsFoundConversion implements AutoCloseable {
      * since their order must not decide which one counts.
      */
     public Mono<Void> requireAgreement(List<CatalogName> names) {
-        return asFound.agreed(Flux.fromIterable(names), Extent.WHOLE).then();
+        return Flux.fromIterable(names)
+                .transform(inTurn(name -> metadata(name).onErrorComplete(Unreadable::isDamaged), 1))
+                .filter(found -> found.extent() == Extent.WHOLE)
+                .collectList()
+                // The conversion of a corrupt object reports it.
+                .flatMap(all -> encrypted.oneOf(all, (corrupt, why) -> {}))
+                .then();
+    }
+
+    private Mono<EncryptedSegment> metadata(CatalogName name) {
+        return repository.objects().exactly().facts(name.objectName()).map(facts -> EncryptedSegment.of(name, facts));
     }
 
     /**
@@ -74,7 +86,7 @@ public final class AsFoundConversion implements AutoCloseable {
      *     does not contain the segment, or if other content has the normal name
      */
     public Mono<Outcome> convert(CatalogName name) {
-        return asFound.found(name)
+        return metadata(name)
                 .flatMap(found -> normalForm(found)
                         .flatMap(normal -> compared(found, normal))
                         .switchIfEmpty(Mono.defer(() -> stored(found)).thenReturn(Outcome.CONVERTED)));
@@ -84,7 +96,7 @@ public final class AsFoundConversion implements AutoCloseable {
      * Returns the facts of a whole segment's normal form; empty if there is none. The name of a partial segment's normal form
      * is known only after decryption.
      */
-    private Mono<Facts> normalForm(AsFoundSegment found) {
+    private Mono<Facts> normalForm(EncryptedSegment found) {
         return found.extent() == Extent.PARTIAL
                 ? Mono.empty()
                 : repository
@@ -95,11 +107,11 @@ public final class AsFoundConversion implements AutoCloseable {
                         .onErrorResume(ForeignObject.class, foreign -> Mono.empty());
     }
 
-    private Mono<Outcome> compared(AsFoundSegment found, Facts normal) {
+    private Mono<Outcome> compared(EncryptedSegment found, Facts normal) {
         if (normal.text("asFound").filter(found.objectName().value()::equals).isPresent()) {
             return Mono.just(Outcome.THERE_ALREADY);
         }
-        return asFound.sha256(found).map(sha256 -> {
+        return encrypted.sha256(found).map(sha256 -> {
             if (!sha256.equals(normal.sha256())) {
                 throw new IntegrityFailed(
                         found.objectName() + " decrypts to sha256 " + sha256 + ", but " + found.segment()
@@ -119,8 +131,8 @@ public final class AsFoundConversion implements AutoCloseable {
      *     does not contain the segment
      */
     public Mono<ObjectName> readBack(CatalogName name) {
-        return asFound.found(name)
-                .flatMap(found -> asFound.sha256(found)
+        return metadata(name)
+                .flatMap(found -> encrypted.sha256(found)
                         .flatMap(sha256 -> normalNames(found)
                                 .filterWhen(
                                         normal -> repository
@@ -133,15 +145,15 @@ public final class AsFoundConversion implements AutoCloseable {
                                 .next()));
     }
 
-    private Flux<ObjectName> normalNames(AsFoundSegment found) {
+    private Flux<ObjectName> normalNames(EncryptedSegment found) {
         return found.extent() == Extent.WHOLE
                 ? Flux.just(ObjectNames.segment(system, found.segment()))
                 : repository.objects().names(ObjectNames.partialPrefix(system, found.segment()));
     }
 
-    private Mono<Void> stored(AsFoundSegment found) {
-        return asFound.history(found).flatMap(history -> {
-            SegmentBody.Segment segment = new SegmentBody.Segment(
+    private Mono<Void> stored(EncryptedSegment found) {
+        return encrypted.history(found).flatMap(history -> {
+            SegmentFlow.Segment segment = new SegmentFlow.Segment(
                     found.segment(), found.extent(), found.name().node(), found.capture(), found, null);
             WalFileName file = found.extent() == Extent.PARTIAL
                     ? new WalFileName.Partial(found.segment())
@@ -149,8 +161,8 @@ public final class AsFoundConversion implements AutoCloseable {
             PreparedFile offering = new PreparedFile(
                     file,
                     null,
-                    () -> asFound.opened(found),
-                    segments.of(segment, history, () -> asFound.opened(found)));
+                    () -> encrypted.stored(found).transform(encrypted.decryption(found, history)),
+                    segments.in(segment, history, encrypted.stored(found), encrypted.decryption(found, history)));
             // The repository already has the capture of the keys, and accepts this cluster.
             return new RepositoryPush(repository, system, offering, events).run();
         });
@@ -158,6 +170,6 @@ public final class AsFoundConversion implements AutoCloseable {
 
     @Override
     public void close() {
-        asFound.close();
+        encrypted.close();
     }
 }
