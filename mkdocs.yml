@@ -103,6 +103,7 @@ nav:
       - reference/configuration.md
       - reference/messages.md
       - reference/exit-codes.md
+      - reference/java.md
       - reference/tested.md
   - Internals:
       - ARCHITECTURE.md

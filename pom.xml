@@ -710,6 +710,10 @@
             <java.awt.headless>true</java.awt.headless>
             <tidemark.host-root>${unit.host}</tidemark.host-root>
             <user.home>${unit.host}/home</user.home>
+            <!-- The tests of a JVM share what Wiring sets for a command's process. -->
+            <tidemark.log.setup>true</tidemark.log.setup>
+            <jdk.http.auth.tunneling.disabledSchemes>none</jdk.http.auth.tunneling.disabledSchemes>
+            <software.amazon.awssdk.http.service.impl>io.tidemark.sinks.s3.StsTransport</software.amazon.awssdk.http.service.impl>
           </systemPropertyVariables>
           <environmentVariables>
             <HOME>${unit.host}/home</HOME>

@@ -20,6 +20,10 @@
       <artifactId>pipeline</artifactId>
     </dependency>
     <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>postgres</artifactId>
       <type>test-jar</type>
@@ -182,6 +186,10 @@
             <tidemark.class-data>${tidemark.class-data}</tidemark.class-data>
             <tidemark.versitygw>${tidemark.versitygw}</tidemark.versitygw>
             <tidemark.root>${maven.multiModuleProjectDirectory}</tidemark.root>
+            <!-- The tests of a JVM share what Wiring sets for a command's process. -->
+            <tidemark.log.setup>true</tidemark.log.setup>
+            <jdk.http.auth.tunneling.disabledSchemes>none</jdk.http.auth.tunneling.disabledSchemes>
+            <software.amazon.awssdk.http.service.impl>io.tidemark.sinks.s3.StsTransport</software.amazon.awssdk.http.service.impl>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -2,14 +2,14 @@ package io.tidemark.pipeline;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,6 +41,7 @@ public final class CommandHost {
 
     /** @param args the directory in which this process has a file while it is idle */
     public static void main(String[] args) throws Exception {
+        Wiring.setSystemProperties();
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Path idle = Files.createDirectories(Path.of(args[0])).resolve(Integer.toString(listener.getLocalPort()));
             listener.setSoTimeout(1000);
@@ -121,23 +122,25 @@ public final class CommandHost {
         }
     }
 
-    private static int run(String[] words, Console console) {
+    private static int run(String[] words, Console streams) {
+        Console console = streams;
         Contract contract = Contract.of(words);
         try {
             Invocation invocation = Wiring.parse(words);
             CommandContext context = Wiring.context(invocation.options(), console, contract);
+            console = context.console();
             try {
                 return contract.number(requireNonNull(
                         Await.sequential(() -> invocation.verb().run(context)).block(LIMIT)));
             } finally {
                 Thread.interrupted();
-                context.settle();
+                context.site().settle();
             }
         } catch (RuntimeException failure) {
             ExitCode code = ExitCode.of(failure);
             console.err().println(ErrorText.of(failure));
             if (code == ExitCode.BUG) {
-                failure.printStackTrace(console.err());
+                failure.printStackTrace(console.err().verbatim());
             }
             return contract.number(code);
         }

@@ -16,7 +16,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A server with pg_tde whose key providers change after the backup, or lose their keys. The commands that are printed must work. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class ChangedAndLostKeysTest {
-    private static final Pattern PRINTED = Pattern.compile("tidemark (--config .* restore .*)");
+    private static final Pattern PRINTED = Pattern.compile("tidemark (restore .*)");
 
     private LiveCluster live;
     private Cluster cluster;
@@ -233,12 +232,9 @@ final class ChangedAndLostKeysTest {
         Matcher printed = PRINTED.matcher(refusal.errors());
         assertThat(printed.find()).as(refusal.errors()).isTrue();
         List<String> words = List.of(printed.group(1).split(" "));
-        int verb = words.indexOf("restore");
         // The product adds its own --config.
-        return cluster.run(
-                "restore",
-                Stream.concat(words.subList(2, verb).stream(), words.subList(verb + 1, words.size()).stream())
-                        .toArray(String[]::new));
+        assertThat(words).startsWith("restore", "--config");
+        return cluster.run("restore", words.subList(3, words.size()).toArray(String[]::new));
     }
 
     private void sql(String database, String statement) throws SQLException {

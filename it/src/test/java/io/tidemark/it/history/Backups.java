@@ -2,6 +2,7 @@ package io.tidemark.it.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.api.JavaPrograms;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -54,6 +55,15 @@ final class Backups {
                 history.oneOf(List.of(List.<String>of(), List.of("--full"), List.of("--read", "connection")));
         words.addAll(history.layout().summaries() ? List.of() : way);
         return words;
+    }
+
+    static void byJavaApi(History history) throws IOException {
+        JavaPrograms programs = new JavaPrograms(history.production().cluster());
+        String label = programs.call(
+                        "backup", programs.configuration(history.production().server()))
+                .strip();
+        history.note("backup " + label + " by the Java API");
+        history.backups().put(label, history.ledger().head());
     }
 
     static void stopped(History history) throws IOException, SQLException {

@@ -92,6 +92,18 @@ final class HistoryTest {
         });
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfRescues")
+    void backupByTheJavaApi_onANewTimeline_isAsGoodAsAnyOther(long seed) throws Exception {
+        brief.run(seed, Layout.drawn(Histories.random(seed)), history -> {
+            Step.FAIL_OVER.run(history);
+            Step.WRITE.run(history);
+            Backups.byJavaApi(history);
+            Step.RESTORE_COPY.run(history);
+            history.drawSteps(2);
+        });
+    }
+
     static LongStream seedsOfLostHosts() {
         return AskedSeeds.or("1-" + Effort.scaled(1, 50));
     }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class KeyProviders {
     private static final String MOVING = "moving";
     private static final Pattern RESCUE =
-            Pattern.compile("--set (keys\\.provider\\.rescue\\S+) restore (.*) --create-principal-key");
+            Pattern.compile("--set (keys\\.provider\\.rescue\\S+) (.*) --create-principal-key");
     private static final Pattern KEY_OPTION = Pattern.compile("--principal-key \\S*rescue\\S+|--new-internal-keys");
 
     private KeyProviders() {}

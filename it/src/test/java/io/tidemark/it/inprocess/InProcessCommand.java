@@ -3,18 +3,18 @@ package io.tidemark.it.inprocess;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.Wiring;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Stores;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.host.Installation;
 import java.io.ByteArrayOutputStream;
@@ -56,7 +56,7 @@ public final class InProcessCommand {
                 code = requireNonNull(
                         Await.sequential(() -> invocation.verb().run(context)).block(limit));
             } finally {
-                context.close();
+                context.site().close();
             }
         } catch (RuntimeException failure) {
             code = ExitCode.of(failure);
@@ -74,11 +74,11 @@ public final class InProcessCommand {
                 new Installation(root.resolve("deploy/bin/tidemark"), root.resolve("pipeline/target/tidemark/lib"));
         EventLog events =
                 event -> stream.println(event.kind().code() + " " + event.kind().message() + " " + event.fields());
-        return new CommandContext(
-                        ENGINE,
-                        new CommandContext.Caller(options, console, directory, () -> installed),
-                        Occasion.COMMAND,
-                        () -> events)
-                .with(stores);
+        CommandContext context = new CommandContext(
+                ENGINE,
+                new CommandContext.Caller(options, console, directory, () -> installed),
+                Occasion.COMMAND,
+                any -> events);
+        return context.with(context.site().with(stores));
     }
 }

@@ -257,7 +257,7 @@ final class KmsStoryTest {
         String refusal = ended(5, restore);
         assertThat(refusal).contains("prod-1");
         assertThat(cluster.directory().resolve("revoked")).isEmptyDirectory();
-        List<String> printed = found("(?m)tidemark --config .* restore .*$", refusal);
+        List<String> printed = found("(?m)tidemark restore .*$", refusal);
         assertThat(printed).as(refusal).isNotEmpty();
         must(printed.get(0));
     }
@@ -271,7 +271,7 @@ final class KmsStoryTest {
         port = ChildServer.freePort();
         cluster.serverOn("new");
         String takeOver = takeOver(sheet);
-        assertThat(ended(5, takeOver)).contains("--create-principal-key --take-over");
+        assertThat(ended(5, takeOver)).containsPattern("--take-over .*--create-principal-key");
         must(takeOver + LostHost.withoutKms(sheet).replace("/PATH/", etc + "/"));
         try (Connection session = connect()) {
             assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());

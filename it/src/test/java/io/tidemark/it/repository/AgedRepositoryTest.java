@@ -15,12 +15,12 @@ import io.tidemark.pipeline.catalog.log.ArchiverIndex;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Stores;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.sinks.ObjectStore;
@@ -104,7 +104,11 @@ final class AgedRepositoryTest implements Stores {
         repository = open();
         aged = new AgedRepository(
                 store,
-                new SealedObjects(store.made, repository.marker().cluster(), repository.keyring(), context.cpu()),
+                new SealedObjects(
+                        store.made,
+                        repository.marker().cluster(),
+                        repository.keyring(),
+                        context.site().cpu()),
                 Instant.now().truncatedTo(ChronoUnit.SECONDS));
         aged.write(production);
         // Each run has a limited time for the index, so a slow machine needs several.
@@ -136,7 +140,7 @@ final class AgedRepositoryTest implements Stores {
     @AfterAll
     void close() {
         repository.close();
-        context.close();
+        context.site().close();
         cluster.close();
     }
 
@@ -276,7 +280,8 @@ final class AgedRepositoryTest implements Stores {
     }
 
     private Repository open() {
-        return context.archive(
+        return context.site()
+                .archive(
                         context.cluster(),
                         context.configuration().repositories(List.of()).get(0))
                 .opening()

@@ -72,6 +72,28 @@ final class FailoverWithoutKmsTest {
         assertThat(standby.afterPromotion()).isEqualTo(ledger.last().state());
     }
 
+    /** The promoted server archives the old timeline's last segment as a .partial file, which pg_tde still encrypts. */
+    @Test
+    void momentJustBeforeAPromotionWithoutTheKms_isRestored() throws Exception {
+        begin();
+        Standby standby = Standby.of(cluster, primary, "standby", "--standby");
+        write();
+        Ledger.Commit target = ledger.last();
+        write();
+        standby.follow(primary);
+        kms.kill();
+        primary.stopAtOnce();
+        standby.promoted();
+        try (Connection session = standby.server().connect()) {
+            Cluster.archiveEverything(session);
+        }
+        assertThat(cluster.run("info", "--verbose").said()).contains("still encrypted");
+        kms.start();
+
+        assertThat(cluster.recovered("restored", "--time", target.time())).isEqualTo(target.state());
+        cluster.run("verify", "--deep");
+    }
+
     /** After a rotation the repository has the WAL key. After a restart it has only the pieces. */
     @ParameterizedTest
     @ValueSource(strings = {"rotation", "restart"})

@@ -3,17 +3,17 @@ package io.tidemark.pipeline;
 import io.tidemark.pipeline.cli.BugReport;
 import io.tidemark.pipeline.cli.ExitCodeReport;
 import io.tidemark.pipeline.cli.QuickAnswers;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.PassedOn;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -38,7 +38,9 @@ public final class Main {
     private static final long LOOK_EVERY_MILLIS = 1000;
 
     private final String[] args;
-    private final Console console;
+    /** Becomes the console of the command, whose messages name its cluster. */
+    private volatile Console console;
+
     private final Contract contract;
     private final AtomicBoolean interrupted = new AtomicBoolean();
     private boolean isAnsweredQuickly;
@@ -50,13 +52,7 @@ public final class Main {
     }
 
     public static void main(String[] args) {
-        // At its first buffer, Netty's allocator registers events with the flight recorder. That takes a quarter of the
-        // processor time of archive-push (JDK 17, class data shared: 970 ms with it, 690 ms without).
-        System.setProperty("io.netty.jfr.enabled", "false");
-        // picocli would load the classes of all types that it can convert. No option has one of these.
-        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
-        // picocli would also search all jars for Groovy.
-        System.setProperty("picocli.disable.closures", "true");
+        Wiring.setSystemProperties();
         Main main = new Main(args, Console.standard(System.getenv(), Verbosity.NORMAL));
         int number = main.run();
         if (main.isAnsweredQuickly) {
@@ -77,7 +73,7 @@ public final class Main {
         try {
             isAnsweredQuickly = QuickAnswers.print(args, console);
             ExitCode code = isAnsweredQuickly ? ExitCode.DONE : await(Wiring.parse(args));
-            if (console.out().checkError()) {
+            if (console.out().verbatim().checkError()) {
                 throw new StoreFailed("standard output could not be written");
             }
             return contract.number(code);
@@ -107,6 +103,7 @@ public final class Main {
      */
     private ExitCode await(Invocation invocation) throws Throwable {
         CommandContext context = Wiring.context(invocation.options(), console, contract);
+        console = context.console();
         CompletableFuture<ExitCode> answer = new CompletableFuture<>();
         Disposable.Swap running = Disposables.swap();
         // Without these two handlers, an error that ends a task on some thread would leave this thread waiting until
@@ -126,7 +123,7 @@ public final class Main {
             return within(answer, context);
         } catch (TimeoutException e) {
             running.dispose();
-            context.settle();
+            context.site().settle();
             throw new DeadlinePassed(
                     CommandWords.command(args) + " did not end within "
                             + Wiring.deadline(context, contract).toSeconds() + " s",
@@ -170,7 +167,7 @@ public final class Main {
         console.erase();
         console.err().println("tidemark: interrupted" + verb.whatIsLeft());
         Await.settle(verb.timeToCleanUp());
-        context.settle();
+        context.site().settle();
         say(contract.interrupted());
         Runtime.getRuntime().halt(contract.interrupted());
     }

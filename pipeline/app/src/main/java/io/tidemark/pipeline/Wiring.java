@@ -2,17 +2,20 @@ package io.tidemark.pipeline;
 
 import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.archive.HandParser;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.text.LogSetup;
 import io.tidemark.pipeline.cli.text.Slf4jEvents;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.sinks.proxy.HttpProxy;
+import io.tidemark.sinks.s3.StsTransport;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,6 +27,21 @@ public final class Wiring {
     private static final Duration UNTIL_KNOWN = Duration.ofSeconds(60);
 
     private Wiring() {}
+
+    /** Sets up the libraries for a process that belongs to Tidemark alone. Call it before one of them is used. */
+    static void setSystemProperties() {
+        // At its first buffer, Netty's allocator registers events with the flight recorder. That takes a quarter of the
+        // processor time of archive-push (JDK 17, class data shared: 970 ms with it, 690 ms without).
+        System.setProperty("io.netty.jfr.enabled", "false");
+        // picocli would load the classes of all types that it can convert. No option has one of these.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+        // picocli would also search all jars for Groovy.
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty(LogSetup.SWITCH, "true");
+        // Java and the SDK read these once, and a daemon may get a configuration with a proxy later.
+        System.getProperties().putIfAbsent(HttpProxy.DISABLED_SCHEMES, "");
+        System.getProperties().putIfAbsent(StsTransport.PROPERTY, StsTransport.NAME);
+    }
 
     /** Returns the command that the arguments ask for. The two commands that PostgreSQL runs for each segment do not load picocli. */
     public static Invocation parse(String... args) {
@@ -48,11 +66,11 @@ public final class Wiring {
     static CommandContext context(Engine engine, CommandContext.Caller caller, Contract contract) {
         return switch (contract) {
             case ARCHIVE_COMMAND ->
-                new CommandContext(engine, caller, Occasion.ONE_FILE_IN, () -> new StderrEvents(caller.console()));
+                new CommandContext(engine, caller, Occasion.ONE_FILE_IN, console -> new StderrEvents(console));
             case RESTORE_COMMAND ->
-                new CommandContext(engine, caller, Occasion.ONE_FILE_OUT, () -> new StderrEvents(caller.console()));
+                new CommandContext(engine, caller, Occasion.ONE_FILE_OUT, console -> new StderrEvents(console));
             case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER ->
-                new CommandContext(engine, caller, Occasion.COMMAND, () -> new Slf4jEvents(caller.console()));
+                new CommandContext(engine, caller, Occasion.COMMAND, console -> new Slf4jEvents(console));
         };
     }
 
@@ -61,7 +79,7 @@ public final class Wiring {
      * system.
      */
     static Duration deadline(CommandContext context, Contract contract) {
-        Optional<Configuration> known = context.configurationIfRead();
+        Optional<Configuration> known = context.site().configurationIfRead();
         return switch (contract) {
             case ARCHIVE_COMMAND ->
                 known.map(read -> read.archivePush().deadline()).orElse(UNTIL_KNOWN);

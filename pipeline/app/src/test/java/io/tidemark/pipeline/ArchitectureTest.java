@@ -55,6 +55,7 @@ final class ArchitectureTest {
     /** Left may use right. Packages that share a cell may use each other only as the test of cycles allows. */
     private static final String[][] LAYERS = {
         {"cli"},
+        {"api"},
         {"extras"},
         {"daemon"},
         {"engine"},
@@ -268,8 +269,8 @@ final class ArchitectureTest {
     /** The log takes any other exception for a bug if it arrives after its flow has ended. */
     @Test
     void uncheckedExceptions_ofThePipeline_areFailuresOrDetours() {
-        // These never pass through a flow.
-        Set<String> synchronous = Set.of("PassedOn", "Malformed", "Unusual");
+        // These never pass through one of our flows.
+        Set<String> synchronous = Set.of("PassedOn", "Malformed", "Unusual", "TidemarkFailure");
         assertThat(ALL.stream()
                         .filter(type -> type.getPackageName().startsWith("io.tidemark.pipeline"))
                         .filter(type -> type.isAssignableTo(RuntimeException.class))
@@ -292,19 +293,35 @@ final class ArchitectureTest {
     }
 
     @Test
-    void console_isUsedByTheCommandLineAlone() {
+    void consoleAndOptions_areUsedByTheCommandLineAlone() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(
-                        "io.tidemark.pipeline.cli..",
-                        "io.tidemark.pipeline",
-                        "io.tidemark.pipeline.engine",
-                        "io.tidemark.pipeline.engine.console")
+                .resideOutsideOfPackages("io.tidemark.pipeline.cli..", "io.tidemark.pipeline")
                 .should()
                 .dependOnClassesThat()
-                .haveFullyQualifiedName("io.tidemark.pipeline.engine.console.Console")
-                .because("operations also run in the daemon, which prints nothing for them")
+                .resideInAnyPackage("io.tidemark.pipeline.cli..", "picocli..")
+                .orShould()
+                .accessField(System.class, "out")
+                .orShould()
+                .accessField(System.class, "err")
+                .because("operations also run in the daemon and behind the Java API, which print nothing for them")
                 .check(ALL);
+    }
+
+    @Test
+    void javaApi_isSmall_andShowsNoInternalType() {
+        List<JavaClass> api = ALL.stream()
+                .filter(type -> type.getPackageName().equals("io.tidemark.pipeline.api")
+                        && type.getModifiers().contains(JavaModifier.PUBLIC))
+                .toList();
+
+        assertThat(api).hasSizeBetween(1, 22);
+        assertThat(api.stream()
+                        .flatMap(type -> type.getMembers().stream())
+                        .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
+                        .flatMap(member -> member.getAllInvolvedRawTypes().stream())
+                        .map(JavaClass::getPackageName))
+                .allMatch(name -> name.matches("java\\..*|reactor.core.publisher|io.tidemark.pipeline.api"));
     }
 
     @Test

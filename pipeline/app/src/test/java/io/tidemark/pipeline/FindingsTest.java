@@ -277,7 +277,8 @@ final class FindingsTest {
 
     private void put(ObjectName name, String kind, byte[] content) {
         cluster.with(context -> {
-            try (Repository opened = context.open(
+            try (Repository opened = context.site()
+                    .open(
                             context.cluster(),
                             context.configuration().repositories().get("local"))
                     .block()) {

@@ -2,15 +2,16 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.config.HostFiles;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.console.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -76,18 +77,20 @@ record ProgramUnderTest(Path directory, Map<String, String> environment) {
 
     /** Runs a command to its end, prints its failure, and ends the threads of its context. */
     static ExitCode carryOut(Invocation invocation, CommandContext context, Path installation) {
-        PrintStream err = context.console().err();
+        Output err = context.console().err();
         System.setProperty(LAUNCHER, installation.resolve("bin/tidemark").toString());
         try {
             return Await.sequential(() -> invocation.verb().run(context))
                     .doOnError(failure -> err.println(ErrorText.of(failure)))
-                    .doOnError(failure -> ExitCode.of(failure) == ExitCode.BUG, failure -> failure.printStackTrace(err))
+                    .doOnError(
+                            failure -> ExitCode.of(failure) == ExitCode.BUG,
+                            failure -> failure.printStackTrace(err.verbatim()))
                     .onErrorResume(failure -> Mono.just(ExitCode.of(failure)))
                     .defaultIfEmpty(ExitCode.DONE)
                     .block();
         } finally {
             System.clearProperty(LAUNCHER);
-            context.settle();
+            context.site().settle();
         }
     }
 

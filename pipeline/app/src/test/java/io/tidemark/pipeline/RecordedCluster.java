@@ -13,13 +13,13 @@ import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.cli.Commands;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -209,7 +209,7 @@ final class RecordedCluster {
         try {
             return operation.apply(context);
         } finally {
-            context.settle();
+            context.site().settle();
         }
     }
 

@@ -74,7 +74,7 @@ final class RecordedKeyChangesTest {
 
     /** Runs the command at the end of a message, as a user would on the same host. */
     private String printed(String said) {
-        Matcher command = Pattern.compile(": tidemark (.*restore --to .*)").matcher(said);
+        Matcher command = Pattern.compile(": tidemark (restore --to.*)").matcher(said);
         assertThat(command.find()).as(said).isTrue();
         RecordedCluster.Ended ended = cluster.runOnNewHost(command.group(1).split(" ", -1));
         assertThat(ended.code()).as(ended.said()).isZero();

@@ -73,7 +73,8 @@ final class SecondClusterTest {
                 .because(new StoreFailed("it is away; `tidemark check` says more"));
 
         cluster.with(context -> {
-            context.with(context.effective(), Occasion.SERVICE, events::add)
+            context.site()
+                    .with(context.effective(), Occasion.SERVICE, events::add)
                     .events(context.configuration().cluster("prod"))
                     .report(event);
             return events;

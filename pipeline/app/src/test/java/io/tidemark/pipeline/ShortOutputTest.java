@@ -3,7 +3,7 @@ package io.tidemark.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.RecordedCluster.Ended;
-import io.tidemark.pipeline.engine.console.WrappedLines;
+import io.tidemark.pipeline.cli.console.WrappedLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

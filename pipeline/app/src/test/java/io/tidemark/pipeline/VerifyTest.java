@@ -383,7 +383,7 @@ final class VerifyTest {
         VerifyReport report;
 
         do {
-            report = cluster.with(context -> new VerifyOperation(context, context.cluster())
+            report = cluster.with(context -> new VerifyOperation(context.site(), context.cluster())
                             .run(context.configuration().repositories(List.of("local")), wish, Progress.silent()))
                     .get(0)
                     .systems()

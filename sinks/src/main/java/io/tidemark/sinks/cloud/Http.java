@@ -49,10 +49,6 @@ public final class Http {
 
     private static final Pattern TUNNEL_REFUSED = Pattern.compile("Tunnel failed, got: (40[137])");
 
-    static {
-        HttpProxy.allowPasswords();
-    }
-
     private final HttpClient client;
     private final Scheduler timer;
 
@@ -70,6 +66,9 @@ public final class Http {
 
     private Http(
             List<X509Certificate> trusted, Scheduler timer, @Nullable HttpProxy proxy, @Nullable ProxySelector way) {
+        if (proxy != null) {
+            HttpProxy.allowPasswords();
+        }
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECTING);
         builder = way == null ? builder : builder.proxy(way);

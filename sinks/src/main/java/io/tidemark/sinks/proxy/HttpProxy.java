@@ -21,7 +21,9 @@ public final class HttpProxy {
     public static final String HINT =
             "check proxy.url, proxy.user and proxy.password, and whether the proxy allows this host and port; proxy.except names the hosts that are reached without it";
 
-    private static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
+    /** The system property that {@link #allowPasswords} empties. */
+    public static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
+
     private static final int CONNECTING_MILLIS = 10_000;
     private static final int READING_MILLIS = 30_000;
 

@@ -66,7 +66,9 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
         } else {
             String profile = ((S3Credentials.DefaultChain) credentials).profile();
             this.description = profile == null ? "AWS's default chain" : "AWS's default chain, profile " + profile;
-            StsTransport.install();
+            if (proxy != null) {
+                StsTransport.install();
+            }
             this.providers = () ->
                     DefaultCredentialsProvider.builder().profileName(profile).build();
         }

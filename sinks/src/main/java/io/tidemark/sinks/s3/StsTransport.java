@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -16,16 +15,18 @@ import software.amazon.awssdk.utils.AttributeMap;
  * for them. It only looks for a class by name, which is why this one is public. The endpoints of instances and containers are asked by other code of the SDK, always directly.
  */
 public final class StsTransport implements SdkHttpService {
+    /** The system property that must have {@link #NAME} before the SDK makes its first synchronous client. A connection with a proxy sets it. */
+    public static final String PROPERTY = "software.amazon.awssdk.http.service.impl";
+
+    public static final String NAME = "io.tidemark.sinks.s3.StsTransport";
+
     /** The chain makes its clients on the thread that asks it for credentials. */
     private static final ThreadLocal<HttpProxy> PROXY = new ThreadLocal<>();
 
     /** Names this class to the SDK, which chooses once in a process. */
     static void install() {
         HttpProxy.allowPasswords();
-        String property = SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property();
-        if (System.getProperty(property) == null) {
-            System.setProperty(property, StsTransport.class.getName());
-        }
+        System.getProperties().putIfAbsent(PROPERTY, NAME);
     }
 
     /** @param proxy for the clients that are made during the work; null for the SDK's own choice */

@@ -6,9 +6,9 @@ import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.it.s3.Identity;
 import io.tidemark.pipeline.Wiring;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +59,7 @@ public final class BucketCommands implements AutoCloseable {
         RepositorySettings only =
                 command.configuration().repositories(List.of()).get(0);
         return requireNonNull(
-                Mono.usingWhen(command.open(cluster, only), work, opened -> Mono.fromRunnable(opened::close))
+                Mono.usingWhen(command.site().open(cluster, only), work, opened -> Mono.fromRunnable(opened::close))
                         .block(LIMIT));
     }
 

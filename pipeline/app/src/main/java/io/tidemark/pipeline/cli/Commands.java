@@ -175,7 +175,7 @@ public final class Commands {
     /** A dry run writes nothing, not even what it has found out about damage. */
     private static Verb withoutRecords(Verb verb) {
         return context -> {
-            context.recordNoDamage();
+            context.site().recordNoDamage();
             return verb.run(context);
         };
     }

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -26,7 +26,7 @@ final class CompletionCommand implements Verb {
         if (!shell.equals("bash") && !shell.equals("zsh")) {
             throw new UsageError("there is no completion for that shell; supported: bash, zsh");
         }
-        context.console().out().print(AutoComplete.bash("tidemark", Commands.commandLine()));
+        context.console().out().verbatim().print(AutoComplete.bash("tidemark", Commands.commandLine()));
         return ExitCode.DONE;
     }
 }

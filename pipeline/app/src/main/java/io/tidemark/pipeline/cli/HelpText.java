@@ -2,10 +2,10 @@ package io.tidemark.pipeline.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +33,7 @@ final class HelpText implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        context.console().out().print(text(context.console().outIsColoured() ? Ansi.ON : Ansi.OFF));
+        context.console().out().verbatim().print(text(context.console().outIsColoured() ? Ansi.ON : Ansi.OFF));
         return ExitCode.DONE;
     }
 

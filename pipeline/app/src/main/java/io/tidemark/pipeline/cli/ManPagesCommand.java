@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.ProductVersion;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;

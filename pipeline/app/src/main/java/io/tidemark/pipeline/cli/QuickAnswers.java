@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli;
 
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.OwnResource;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.engine.text.OwnResource;
 import java.io.IOException;
 
 /**
@@ -19,7 +19,7 @@ public final class QuickAnswers {
         switch (args.length == 1 ? args[0] : "") {
             case "--version", "-V" -> console.out().println(VersionText.line());
             case "--help", "-h", "help" ->
-                console.out().print(console.outIsColoured() ? help() : withoutColours(help()));
+                console.out().verbatim().print(console.outIsColoured() ? help() : withoutColours(help()));
             default -> {
                 return false;
             }

@@ -2,15 +2,15 @@ package io.tidemark.pipeline.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.support.ServerLogs;
 import io.tidemark.pipeline.extras.support.WithoutSecrets;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -81,7 +81,7 @@ final class ReportCommand implements Verb {
                     "cannot write the report: " + SystemWords.of(e),
                     "name a new file in a directory that you may write to, with --to");
         }
-        context.console().out().println(file);
+        context.console().out().verbatim().println(file);
         context.console().remark("read the report before you send it: it names hosts, paths and buckets");
         return ExitCode.DONE;
     }
@@ -155,13 +155,13 @@ final class ReportCommand implements Verb {
                 context.options().config(), context.options().set(), cluster, GlobalOptions.Verbosity.NORMAL);
         CommandContext own = context.with(
                 options, new Console(lines, Console.Sink.OTHER, lines, Console.Sink.OTHER, options.verbosity()));
-        own.recordNoDamage();
+        own.site().recordNoDamage();
         try {
             Commands.parse(words).verb().run(own);
         } catch (RuntimeException failure) {
             lines.println(ErrorText.of(failure));
         } finally {
-            own.close();
+            own.site().close();
         }
         return said.toString(StandardCharsets.UTF_8).lines().toList();
     }

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli;
 
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

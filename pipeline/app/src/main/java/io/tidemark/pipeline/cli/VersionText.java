@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.ProductBuild;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 
 final class VersionText implements Verb {
 

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.daemon;
 
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
-import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.CallerOutput;
+import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.socket.Listener;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;

@@ -3,9 +3,9 @@ package io.tidemark.pipeline.daemon;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import java.time.Duration;
 import java.util.List;

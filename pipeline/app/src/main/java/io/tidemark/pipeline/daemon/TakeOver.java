@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.daemon;
 
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.TidemarkException;
 import java.time.Duration;
@@ -62,7 +62,9 @@ final class TakeOver {
             }
             try {
                 DaemonClient.ask(
-                        place, List.of(Reception.DAEMON, Reception.STOP, Reception.IF_BACKGROUND), CallerOutput.nobody());
+                        place,
+                        List.of(Reception.DAEMON, Reception.STOP, Reception.IF_BACKGROUND),
+                        CallerOutput.nobody());
             } catch (TidemarkException doesNotAnswer) {
                 // It may be ending already. Otherwise the lock stays taken, and an error says so.
             }

@@ -111,7 +111,7 @@ final class ConfiguredStores implements Stores {
                 : Mono.error(() -> new StoreFailed("init in " + bucket.of(cluster.name()) + ": " + why));
     }
 
-    /** See {@link CommandContext#hasMarker}. */
+    /** See {@link Site#hasMarker}. */
     Mono<Boolean> hasMarker(ClusterSettings cluster, RepositorySettings repository, ObjectStore store) {
         Mono<Boolean> marker = store.stat(ObjectNames.MARKER).hasElement();
         if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
@@ -126,7 +126,7 @@ final class ConfiguredStores implements Stores {
                 : marker;
     }
 
-    /** See {@link CommandContext#readAsOf}. */
+    /** See {@link Site#readAsOf}. */
     synchronized void readAsOf(Instant time) {
         if (flow != null) {
             throw new IllegalStateException("a store is in use already");
@@ -139,7 +139,7 @@ final class ConfiguredStores implements Stores {
         return asOf;
     }
 
-    Buckets buckets() {
+    synchronized Buckets buckets() {
         if (buckets == null) {
             buckets = new Buckets(
                     engine.files(),

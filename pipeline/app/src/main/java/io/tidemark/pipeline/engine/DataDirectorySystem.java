@@ -49,7 +49,7 @@ public final class DataDirectorySystem {
      * Returns null if nothing shows it. After pg_upgrade, data-directory may still name the old cluster, which is stopped, while the new one
      * answers in its place. So the cluster's connection is asked if no server runs in the directory. Blocks.
      */
-    public static @Nullable LocalSystem inUse(CommandContext context, ClusterSettings cluster) {
+    public static @Nullable LocalSystem inUse(Site site, ClusterSettings cluster) {
         LocalSystem local = LocalSystem.in(cluster.dataDirectory());
         String connection = cluster.connection();
         if (connection == null
@@ -57,21 +57,20 @@ public final class DataDirectorySystem {
                 || local != null && local.lastRun().equals(Instant.MAX)) {
             return local;
         }
-        return running(context, connection).orElse(local);
+        return running(site, connection).orElse(local);
     }
 
     /** Returns the system of the server behind a connection string of the configuration; empty if it does not answer in time. */
-    private static Optional<LocalSystem> running(CommandContext context, String conninfo) {
+    private static Optional<LocalSystem> running(Site site, String conninfo) {
         try {
-            return Await.within(PATIENCE, () -> Optional.of(identify(context, conninfo)), Optional::empty);
+            return Await.within(PATIENCE, () -> Optional.of(identify(site, conninfo)), Optional::empty);
         } catch (TidemarkException silent) {
             return Optional.empty();
         }
     }
 
-    private static LocalSystem identify(CommandContext context, String conninfo) {
-        PostgresConnection session =
-                await(context.postgres().connect(context.connection(conninfo), SessionMode.REPLICATION));
+    private static LocalSystem identify(Site site, String conninfo) {
+        PostgresConnection session = await(site.postgres().connect(site.connection(conninfo), SessionMode.REPLICATION));
         try {
             return LocalSystem.running(
                     new SystemIdentifier(await(session.identifySystem()).systemIdentifier()),

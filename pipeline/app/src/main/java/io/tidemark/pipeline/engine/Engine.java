@@ -2,6 +2,7 @@ package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.config.Limits;
 import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -13,7 +14,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The threads, event loops and memory of one process. Everything that depends on a configuration is in a {@link CommandContext}. A
+ * The threads, event loops and memory of one process. Everything that depends on a configuration is in a {@link Site}. A
  * process may have several of these, one after the other or at the same time.
  */
 public final class Engine {
@@ -92,10 +93,17 @@ public final class Engine {
     void settle(Runnable closeClients) {
         Await.settle(CLEAN_UP);
         closeClients.run();
-        Mono.whenDelayError(loops == null ? Mono.empty() : loops.close(), end(cpu), end(files), end(storeTimer))
-                .timeout(SETTLE, Schedulers.boundedElastic())
-                .onErrorComplete()
-                .block();
+        try {
+            Await.awaitCleanUp(
+                    SETTLE,
+                    Mono.whenDelayError(loops == null ? Mono.empty() : loops.close(), end(cpu), end(files))
+                            .onErrorComplete());
+        } catch (DeadlinePassed hanging) {
+            // A thread that waits for a lost disk cannot be ended.
+        }
+        if (storeTimer != null) {
+            storeTimer.dispose();
+        }
     }
 
     private static Mono<Void> end(@Nullable Scheduler scheduler) {

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Scheduler.Worker;
 import reactor.core.scheduler.Schedulers;
@@ -39,6 +40,7 @@ public final class FileThreads implements Scheduler {
 
     private final Map<Thread, Long> busySince = new ConcurrentHashMap<>();
     private final AtomicBoolean watched = new AtomicBoolean();
+    private final Sinks.Empty<Void> over = Sinks.empty();
     private final ThreadPoolExecutor pool;
     private final ThreadPoolExecutor delayed;
     private final ScheduledExecutorService timer;
@@ -58,6 +60,11 @@ public final class FileThreads implements Scheduler {
                     @Override
                     protected void afterExecute(Runnable task, Throwable thrown) {
                         busySince.remove(Thread.currentThread());
+                    }
+
+                    @Override
+                    protected void terminated() {
+                        var unused = over.tryEmitEmpty();
                     }
                 };
         pool.allowCoreThreadTimeOut(true);
@@ -151,14 +158,6 @@ public final class FileThreads implements Scheduler {
     /** Completes when all running tasks have ended. The subscriber decides how long to wait for a task that hangs. */
     @Override
     public Mono<Void> disposeGracefully() {
-        return Mono.<Void>fromRunnable(() -> {
-                    dispose();
-                    try {
-                        pool.awaitTermination(1, TimeUnit.HOURS);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                })
-                .subscribeOn(Schedulers.boundedElastic());
+        return Mono.<Void>fromRunnable(this::dispose).then(over.asMono());
     }
 }

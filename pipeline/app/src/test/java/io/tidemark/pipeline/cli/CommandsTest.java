@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;

@@ -2,13 +2,15 @@ package io.tidemark.pipeline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.hint.ShownCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -35,17 +37,24 @@ final class HintedCommandsTest {
                         .flatMap(HintedCommandsTest::leaves);
     }
 
+    record Part(@Message List<String> notes) {}
+
+    record Result(
+            String name, List<Part> all, double a, @Message String b) {}
+
     @Test
     void console_changesMessages_butNoData() {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(said, true, StandardCharsets.UTF_8);
-        Console console = new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, Verbosity.NORMAL);
+        Console console =
+                new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, Verbosity.NORMAL).with(() -> SALES);
         String json =
-                "{\"name\":\"`tidemark backup`\",\"all\":[{\"notes\":[\"<tidemark> `tidemark check%s`\"]}],\"a\":1.50,\"b\":null}";
-        console.with(Verbosity.QUIET).use(SALES);
+                "{\"name\":\"`tidemark backup`\",\"all\":[{\"notes\":[\"<tidemark> `tidemark check%s`\"]}],\"a\":1.5,\"b\":null}";
 
         console.err().println("HINT: `tidemark backup`");
-        console.out().println(json.formatted(""));
+        console.out()
+                .json(new Result(
+                        "`tidemark backup`", List.of(new Part(List.of("<tidemark> `tidemark check`"))), 1.5, null));
         console.verbatim().out().println("`tidemark backup`");
 
         assertThat(said.toString(StandardCharsets.UTF_8).lines())

@@ -1,16 +1,17 @@
 package io.tidemark.pipeline.cli;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Console.Sink;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Console.Sink;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.host.Installation;
 import java.io.ByteArrayOutputStream;
@@ -79,13 +80,14 @@ public final class TestCommands {
         try {
             return Await.sequential(() -> invocation.verb().run(context)).block(PATIENCE);
         } finally {
-            context.settle();
+            context.site().settle();
         }
     }
 
-    /** Returns a context in this directory, for a test that runs a part of a command. */
-    public CommandContext context(Engine engine, EventLog events) {
-        return context(engine, new GlobalOptions(null, List.of(), null, Verbosity.NORMAL), events);
+    /** Returns a site in this directory, for a test that runs a part of a command. */
+    public Site site(Engine engine, EventLog events) {
+        return context(engine, new GlobalOptions(null, List.of(), null, Verbosity.NORMAL), events)
+                .site();
     }
 
     private CommandContext context(Engine engine, GlobalOptions options, EventLog events) {
@@ -94,6 +96,6 @@ public final class TestCommands {
                 engine,
                 new CommandContext.Caller(options, console, directory, () -> installed),
                 Occasion.COMMAND,
-                () -> events);
+                any -> events);
     }
 }

@@ -25,8 +25,8 @@ final class ReplacedConfigurationTest {
     @Test
     void manyConfigurations_needOneTimerForTheirStores(@TempDir Path directory) throws IOException {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
-        CommandContext daemon = new TestCommands(directory)
-                .context(new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5")), EventLog.silent());
+        Site daemon = new TestCommands(directory)
+                .site(new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5")), EventLog.silent());
         try (ScriptedHttp server = new ScriptedHttp(call -> ScriptedHttp.Reply.of(403, ""))) {
             Path file = Files.writeString(
                     directory.resolve("tidemark.yaml"),
@@ -34,15 +34,15 @@ final class ReplacedConfigurationTest {
                             + server.endpoint() + "' } } }");
 
             for (int renewals = 0; renewals < 3; renewals++) {
-                CommandContext context = daemon.with(
+                Site site = daemon.with(
                         ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory),
                         Occasion.SERVICE,
                         EventLog.silent());
-                ObjectStore store = context.store(
-                        context.configuration().cluster("prod"),
-                        context.configuration().repositories(List.of()).get(0));
+                ObjectStore store = site.store(
+                        site.configuration().cluster("prod"),
+                        site.configuration().repositories(List.of()).get(0));
                 assertThatThrownBy(store.delete(ObjectName.of("a"))::block).isInstanceOf(AccessRefused.class);
-                context.close();
+                site.close();
             }
 
             assertThat(Thread.getAllStackTraces().keySet())

@@ -56,22 +56,22 @@ final class StorageClassTest {
             Path file = Files.writeString(
                     directory.resolve("tidemark.yaml"),
                     "repository: { far: { " + place + ", endpoint: '" + server.endpoint() + "' } } }");
-            CommandContext context = new TestCommands(directory)
-                    .context(new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5")), EventLog.silent())
+            Site site = new TestCommands(directory)
+                    .site(new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5")), EventLog.silent())
                     .with(
                             ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory),
                             Occasion.COMMAND,
                             EventLog.silent());
-            ObjectStore store = context.store(
-                    context.configuration().cluster("prod"),
-                    context.configuration().repositories(List.of()).get(0));
+            ObjectStore store = site.store(
+                    site.configuration().cluster("prod"),
+                    site.configuration().repositories(List.of()).get(0));
 
             for (String name : NAMES) {
                 assertThatThrownBy(store.putIfAbsent(ObjectName.of(name), ObjectBody.of(new byte[] {1}))::block)
                         .isInstanceOf(AccessRefused.class);
             }
-            context.close();
-            context.settle();
+            site.close();
+            site.settle();
         }
 
         assertThat(classes).containsExactly(configured, hot, hot, hot);

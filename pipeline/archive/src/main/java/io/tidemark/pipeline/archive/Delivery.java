@@ -1,17 +1,12 @@
 package io.tidemark.pipeline.archive;
 
-import java.util.function.UnaryOperator;
-import java.util.concurrent.atomic.AtomicLong;
-import io.netty.buffer.Unpooled;
-import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.event.Event;
@@ -33,8 +28,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -97,9 +94,7 @@ final class Delivery {
                                     ? Synchronising.BY_ITS_READER
                                     : Synchronising.HERE,
                             admission);
-                    return rewriting.write(
-                            request.file(),
-                            rewrite -> out(found, request, rewrite, file));
+                    return rewriting.write(request.file(), rewrite -> out(found, request, rewrite, file));
                 })
                 .onErrorMap(Delivery::isOfTheDestination, error -> notWritten(request, error))
                 .then(reported(found, request));
@@ -110,8 +105,7 @@ final class Delivery {
         return Mono.defer(() -> {
                     DurableFile file = destination(request, Synchronising.BY_ITS_READER, Admission.always());
                     return rewriting.writeAhead(
-                            request.file().segment().orElseThrow(),
-                            rewrite -> out(found, request, rewrite, file));
+                            request.file().segment().orElseThrow(), rewrite -> out(found, request, rewrite, file));
                 })
                 .then(reported(found, request));
     }
@@ -121,7 +115,8 @@ final class Delivery {
      *
      * @param rewrite changes the WAL of a restored copy, where its tablespaces or its principal key are not those of the origin
      */
-    private Mono<Void> out(FoundFile found, FetchRequest request, UnaryOperator<Flux<ByteBuf>> rewrite, DurableFile file) {
+    private Mono<Void> out(
+            FoundFile found, FetchRequest request, UnaryOperator<Flux<ByteBuf>> rewrite, DurableFile file) {
         // WalFileReader gets, decrypts, expands and checks the file, in whichever form the repository has it.
         return Flux.defer(found.plaintext())
                 .transform(wal -> cutAtBranchPoint(wal, request))
@@ -219,19 +214,18 @@ final class Delivery {
      * @param found says where an unfinished segment ends
      */
     private Flux<ByteBuf> encryptForServer(Flux<ByteBuf> plaintext, FetchRequest request, FoundFile found) {
- WalFileName file = request.file();
+        WalFileName file = request.file();
         if (file instanceof WalFileName.Segment segment) {
             Lsn stored = requireNonNullElse(found.writtenEnd(), segment.name().end(origin.segmentSize()));
-Lsn written = branchPoint(request).filter(stored::isAfter).orElse(stored);
+            Lsn written = branchPoint(request).filter(stored::isAfter).orElse(stored);
             // The keys are fetched when the first byte has come: a standby asks every few seconds for a segment that is
             // not there yet.
-            return plaintext
-                    .switchOnFirst((first, all) -> first.hasValue()
-                            ? encrypted(
-                                    segment.name(),
-                                    cipher -> cipher.writtenUpTo(written).encrypt(all),
-                                    all)
-                            : all);
+            return plaintext.switchOnFirst((first, all) -> first.hasValue()
+                    ? encrypted(
+                            segment.name(),
+                            cipher -> cipher.writtenUpTo(written).encrypt(all),
+                            all)
+                    : all);
         }
         return file instanceof WalFileName.Partial partial
                 ? encrypted(

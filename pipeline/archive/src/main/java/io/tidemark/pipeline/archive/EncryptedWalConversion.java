@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive;
 
 import static io.tidemark.sinks.InTurn.inTurn;
-import io.tidemark.pipeline.tde.EncryptedWal;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -13,6 +13,7 @@ import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.EncryptedSegment;
+import io.tidemark.pipeline.tde.EncryptedWal;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -132,7 +133,8 @@ public final class EncryptedWalConversion implements AutoCloseable {
      */
     public Mono<ObjectName> readBack(CatalogName name) {
         return metadata(name)
-                .flatMap(found -> encrypted.sha256(found)
+                .flatMap(found -> encrypted
+                        .sha256(found)
                         .flatMap(sha256 -> normalNames(found)
                                 .filterWhen(
                                         normal -> repository

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -9,7 +8,6 @@ import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectName;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -50,6 +48,4 @@ record FoundFile(
     FoundFile with(Supplier<Flux<ByteBuf>> other) {
         return new FoundFile(repository, object, other, history, writtenEnd);
     }
-
-
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import java.util.function.UnaryOperator;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -67,9 +67,7 @@ final class ReplayRewriting {
      *     needs the principal key, or creates a tablespace whose place has to be looked at. Few segments have such records, so
      *     the first attempt does without both
      */
-    Mono<Void> write(
-            WalFileName file,
-            Function<UnaryOperator<Flux<ByteBuf>>, Mono<Void>> writing) {
+    Mono<Void> write(WalFileName file, Function<UnaryOperator<Flux<ByteBuf>>, Mono<Void>> writing) {
         if (!(file instanceof WalFileName.Segment segment)) {
             return writing.apply(UnaryOperator.identity());
         }
@@ -98,9 +96,7 @@ final class ReplayRewriting {
      * Does the same before PostgreSQL has replayed the segments in front of this one. Fails if a record needs the principal key or
      * the place of a tablespace: that replay may still change both.
      */
-    Mono<Void> writeAhead(
-            WalSegmentName segment,
-            Function<UnaryOperator<Flux<ByteBuf>>, Mono<Void>> writing) {
+    Mono<Void> writeAhead(WalSegmentName segment, Function<UnaryOperator<Flux<ByteBuf>>, Mono<Void>> writing) {
         return Mono.fromCallable(() -> asked(segment.timeline()))
                 .subscribeOn(files)
                 .flatMap(asked -> writing.apply(
@@ -157,9 +153,8 @@ final class ReplayRewriting {
         };
     }
 
-    private static UnaryOperator<Flux<ByteBuf>> stage(
-            WalSegmentName segment, ReplayRules rules) {
-return new RewriteWal(out -> new SegmentRewriter(segment, rules, out))::apply;
+    private static UnaryOperator<Flux<ByteBuf>> stage(WalSegmentName segment, ReplayRules rules) {
+        return new RewriteWal(out -> new SegmentRewriter(segment, rules, out))::apply;
     }
 
     private Mono<Void> withKey(ReplayRewrite asked, Function<CopyKey, Mono<Void>> use) {

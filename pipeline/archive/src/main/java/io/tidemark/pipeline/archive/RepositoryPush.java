@@ -51,7 +51,8 @@ final class RepositoryPush {
     private Mono<Void> underItsName() {
         return Mono.defer(this::name)
                 .flatMap(name -> repository.objects().put(name, file.body()))
-                .onErrorResume(IntegrityFailed.class, refused -> instead(refused).then(Mono.empty()))
+                .onErrorResume(
+                        IntegrityFailed.class, refused -> instead(refused).then(Mono.empty()))
                 .flatMap(this::settle);
     }
 
@@ -64,7 +65,9 @@ final class RepositoryPush {
         Supplier<PreparedFile> unfinished = file.unfinished();
         LeftTimeline left = file.left();
         if (file.name() instanceof WalFileName.Segment segment && unfinished != null && left != null) {
-            return left.inside(segment.name(), repository).switchIfEmpty(Mono.error(refused)).flatMap(end -> unfinished(unfinished.get(), end));
+            return left.inside(segment.name(), repository)
+                    .switchIfEmpty(Mono.error(refused))
+                    .flatMap(end -> unfinished(unfinished.get(), end));
         }
         if (file.name() instanceof WalFileName.History history) {
             return StoredHistory.orNone(repository.objects(), system, history.timeline())

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.pipeline.catalog.segments.WalFileReader;
-import io.tidemark.pipeline.tde.SegmentDecryption;
-import io.tidemark.pipeline.tde.EncryptedWal;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
@@ -10,18 +7,16 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
-import io.tidemark.pipeline.catalog.segments.WalState;
+import io.tidemark.pipeline.catalog.segments.WalFileReader;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
-import io.tidemark.pipeline.wal.SegmentCheck.Extent;
+import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectMissing;
@@ -126,20 +121,28 @@ final class RepositorySearch implements WalFileReader.Receiver {
     }
 
     private WalFileReader reader() {
-        return new WalFileReader(repository.objects().with(new SegmentDecryption(server::principals)), origin.system(), origin.segmentSize(), request.file(), this);
+        return new WalFileReader(
+                repository.objects().with(new SegmentDecryption(server::principals)),
+                origin.system(),
+                origin.segmentSize(),
+                request.file(),
+                this);
     }
 
     /** Empty if the file is missing. */
     private Mono<Answer> answer(Flux<ByteBuf> reading) {
-        return reading.then().<Answer>thenReturn(new Answer.Found(repository.name())).onErrorComplete(ObjectMissing.class);
+        return reading.then()
+                .<Answer>thenReturn(new Answer.Found(repository.name()))
+                .onErrorComplete(ObjectMissing.class);
     }
 
     @Override
     public Flux<ByteBuf> receive(WalFileReader.Form form) {
-        form.passedOver().forEach((object, why) -> events.report(Event.of(ArchiveEvent.FOREIGN_READ)
-                .with("object", object)
-                .with("used", form.object())
-                .with("why", SystemWords.of(why))));
+        form.passedOver()
+                .forEach((object, why) -> events.report(Event.of(ArchiveEvent.FOREIGN_READ)
+                        .with("object", object)
+                        .with("used", form.object())
+                        .with("why", SystemWords.of(why))));
         return deliver(form.object(), form::content).thenMany(Flux.empty());
     }
 
@@ -199,8 +202,6 @@ final class RepositorySearch implements WalFileReader.Receiver {
         return ObjectNames.history(origin.system(), file.timeline());
     }
 
-
-
     private Mono<Answer> deliver(ObjectName name, Supplier<Flux<ByteBuf>> plaintext) {
         Mono<TimelineHistory> history = Mono.defer(() -> StoredHistory.orNone(
                 repository.objects(), origin.system(), request.file().timeline()));
@@ -208,12 +209,7 @@ final class RepositorySearch implements WalFileReader.Receiver {
                 .thenReturn(new Answer.Found(repository.name()));
     }
 
-
-
-
-
     private Flux<ObjectName> forms(String prefix) {
         return repository.store().list(prefix).map(object -> object.name()).take(MAX_FORMS);
     }
-
 }

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import java.util.function.UnaryOperator;
-import io.tidemark.pipeline.stage.DigestStage;
 import com.google.gson.JsonPrimitive;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
@@ -24,6 +22,7 @@ import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
+import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.tde.EncryptedSegment;
 import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.KnownPostgres;
@@ -35,10 +34,9 @@ import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.log.LogInspector;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -138,9 +136,9 @@ final class SegmentFlow {
     }
 
     private CheckWal check(Segment segment, TimelineHistory history, @Nullable SelectiveReading reading) {
-        return new CheckWal(SegmentCheck.ofServer(segment.name(), segment.extent(), system.value(), history, postgres, reading));
+        return new CheckWal(
+                SegmentCheck.ofServer(segment.name(), segment.extent(), system.value(), history, postgres, reading));
     }
-
 
     private Facts facts(ContentDigest digest, Segment segment, SegmentReport found) {
         EncryptedSegment asFound = segment.asFound();

@@ -65,7 +65,8 @@ final class StandbyRound {
                 .orDoubt(repository, watch.during(repository, Mono.firstWithSignal(asking, silence())))
                 .filter(answer -> {
                     if (answer instanceof Answer.InDoubt doubt
-                            && questions.required().stream().noneMatch(one -> one.name().equals(repository.name()))) {
+                            && questions.required().stream()
+                                    .noneMatch(one -> one.name().equals(repository.name()))) {
                         questions.events().report(ArchiveEvent.about(ArchiveEvent.IN_DOUBT, request, doubt));
                         return false;
                     }

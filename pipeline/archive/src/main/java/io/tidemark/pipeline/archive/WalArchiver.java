@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.pipeline.keys.MemoryDirectory;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
@@ -22,6 +21,7 @@ import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.OutageMemory;
 import io.tidemark.pipeline.keys.RepositoryOutages;
 import io.tidemark.pipeline.stage.Compress;
@@ -43,8 +43,7 @@ import reactor.core.scheduler.Scheduler;
  * <ol>
  * <li>{@link OfferedFile} checks that the path names a file of PostgreSQL's, and notes its size, time and inode.
  * <li>{@link ServerKeys} finds out whether pg_tde has encrypted the segment, and fetches the keys.
- * <li>{@link WalPreparation} makes a {@link PreparedFile}: a chain of stages that reads the file, decrypts and checks its WAL,
- * compresses and seals it.
+ * <li>{@link WalPreparation} makes a {@link PreparedFile}. {@link SegmentFlow#in} has the stages of a segment.
  * <li>Each repository gets the file by itself. {@link CaptureFirst} stores pg_tde's key files there, if the segment needs them;
  * then {@link RepositoryPush} stores the file under its name, unless something else has that name.
  * </ol>
@@ -103,7 +102,11 @@ public final class WalArchiver {
             AdmissionMemory admissions, CaptureMemory captures, OutageMemory outages, RepositoryOutages repositories) {
         /** Keeps all answers in files, so that the next process has them too. */
         public static RememberedAnswers in(MemoryDirectory directory) {
-            return new RememberedAnswers(/* admissions= */ directory, /* captures= */ directory, /* outages= */ directory, /* repositories= */ directory);
+            return new RememberedAnswers(
+                    /* admissions= */ directory,
+                    /* captures= */ directory,
+                    /* outages= */ directory,
+                    /* repositories= */ directory);
         }
     }
 

@@ -112,7 +112,8 @@ public final class WalFetcher {
                 return Mono.just(new Answer.Absent());
             }
             long until = questions.nowMillis() + settings.patience().toMillis();
-            return Mono.fromSupplier(() -> origin.isStandby() || origin.endsPromotionWith(request.file()))
+            return Mono.fromSupplier(() -> standby.caller() != StandbyOptions.Caller.JAVA_API
+                            && (origin.isStandby() || origin.endsPromotionWith(request.file())))
                     .subscribeOn(files)
                     .flatMap(isStandby -> isStandby
                             ? sequential(() -> new StandbyCall(questions, request, standby).answer(delivery, admission))

@@ -1,11 +1,8 @@
 package io.tidemark.pipeline.archive;
 
-import java.util.function.UnaryOperator;
-import io.tidemark.crypto.tde.wal.WalRangeTable;
-import static java.util.Objects.requireNonNull;
-
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
@@ -19,7 +16,6 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.stage.WalCipherStage;
-import io.tidemark.pipeline.stage.WrittenEnd;
 import io.tidemark.pipeline.tde.Captures;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -27,6 +23,7 @@ import io.tidemark.pipeline.wal.WalFileName;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -118,7 +115,10 @@ final class WalPreparation {
                 .subscribeOn(files)
                 .flatMap(history -> {
                     SegmentFlow.Segment segment = new SegmentFlow.Segment(name, extent, node, null, null, null);
-return segments.fault(segment, history, Flux.defer(() -> found(file, keys)).transform(decryption(segment, history, keys)));
+                    return segments.fault(
+                            segment,
+                            history,
+                            Flux.defer(() -> found(file, keys)).transform(decryption(segment, history, keys)));
                 });
     }
 
@@ -162,8 +162,13 @@ return segments.fault(segment, history, Flux.defer(() -> found(file, keys)).tran
             SealedBody body = segments.stillEncrypted(segment, origin.segmentSize(), found);
             return new PreparedFile(file, node, found, body, offered.left(), null);
         }
-        UnaryOperator<Flux<ByteBuf>> decrypt = state == WalState.PLAIN ? UnaryOperator.identity() : decryption(segment, offered.own(), keys);
-        return new PreparedFile(file, null, () -> Flux.defer(found).transform(decrypt), segments.in(segment, offered.own(), Flux.defer(found), decrypt),
+        UnaryOperator<Flux<ByteBuf>> decrypt =
+                state == WalState.PLAIN ? UnaryOperator.identity() : decryption(segment, offered.own(), keys);
+        return new PreparedFile(
+                file,
+                null,
+                () -> Flux.defer(found).transform(decrypt),
+                segments.in(segment, offered.own(), Flux.defer(found), decrypt),
                 offered.left(),
                 extent == Extent.WHOLE ? () -> segment(offered, name, Extent.PARTIAL) : null);
     }
@@ -177,9 +182,13 @@ return segments.fault(segment, history, Flux.defer(() -> found(file, keys)).tran
                 : file.bytes();
     }
 
-    private UnaryOperator<Flux<ByteBuf>> decryption(SegmentFlow.Segment segment, TimelineHistory history, SegmentKeys keys) {
+    private UnaryOperator<Flux<ByteBuf>> decryption(
+            SegmentFlow.Segment segment, TimelineHistory history, SegmentKeys keys) {
         WalRangeTable ranges = keys.ranges();
-        return found -> ranges == null ? found : new WalCipherStage(ranges, segment.name(), origin.segmentSize()).decrypt(found, segment.extent(), history);
+        return found -> ranges == null
+                ? found
+                : new WalCipherStage(ranges, segment.name(), origin.segmentSize())
+                        .decrypt(found, segment.extent(), history);
     }
 
     /**

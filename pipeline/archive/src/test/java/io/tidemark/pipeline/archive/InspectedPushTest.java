@@ -133,7 +133,8 @@ final class InspectedPushTest {
                 .in(
                         new SegmentFlow.Segment(FIRST, Extent.WHOLE, new Node(bench.node), null, null, null),
                         TimelineHistory.assumed(FIRST.timeline()),
-                        Flux.defer(readings::next), UnaryOperator.identity());
+                        Flux.defer(readings::next),
+                        UnaryOperator.identity());
 
         StepVerifier.create(Mono.firstWithSignal(
                         bench.repository("a", archive).objects().put(name, body),

@@ -21,6 +21,7 @@ import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
+import reactor.util.context.Context;
 
 /**
  * Lets sequential code wait for reactive code. No other class does that. Import the methods statically:
@@ -55,7 +56,21 @@ public final class Await {
     /** The threads of {@link #sequential} that were cancelled, and that may still clean up. */
     private static final Set<Thread> CANCELLED = ConcurrentHashMap.newKeySet();
 
+    /** The key under which Reactor finds a flow's own handler for failures that arrive after its end. */
+    private static final String LATE_FAILURES = "reactor.onErrorDropped.local";
+
+    /** The context of this thread's waits. It has only that handler, which {@link #sequential} passes on. */
+    static final ThreadLocal<Context> CONTEXT = ThreadLocal.withInitial(Context::empty);
+
     private Await() {}
+
+    /**
+     * For {@code contextWrite}. If requests run side by side, a lost store makes all of them fail, and Reactor would log all but the first one. This
+     * prevents that without a hook for the whole JVM.
+     */
+    public static Context ignoringLateFailures(Context context) {
+        return context.put(LATE_FAILURES, (Consumer<Throwable>) late -> {});
+    }
 
     /** A thread of a pool that may block on the operating system, but must not wait for other tasks. */
     public static final class PoolThread extends Thread {
@@ -202,6 +217,9 @@ public final class Await {
     }
 
     private static <T> void run(Callable<? extends @Nullable T> steps, MonoSink<T> sink) {
+        sink.contextView()
+                .getOrEmpty(LATE_FAILURES)
+                .ifPresent(handler -> CONTEXT.set(Context.of(LATE_FAILURES, handler)));
         T result;
         try {
             result = steps.call();

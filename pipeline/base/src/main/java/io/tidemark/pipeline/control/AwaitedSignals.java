@@ -15,11 +15,13 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 import reactor.core.Exceptions;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
 
 /** One subscription, read by the thread that has made it. It takes no lock, since event loops send the signals. */
 final class AwaitedSignals<T> implements CoreSubscriber<T>, AutoCloseable {
     private final Thread reader = Thread.currentThread();
     private final Queue<T> items = new ConcurrentLinkedQueue<>();
+    private final Context context = Await.CONTEXT.get();
     private final long demand;
     private volatile @Nullable Subscription subscription;
     private volatile @Nullable Throwable failure;
@@ -39,6 +41,11 @@ final class AwaitedSignals<T> implements CoreSubscriber<T>, AutoCloseable {
         this.demand = Long.MAX_VALUE;
         requireOwnThread();
         source.subscribe(this);
+    }
+
+    @Override
+    public Context currentContext() {
+        return context;
     }
 
     boolean hasEnded() {

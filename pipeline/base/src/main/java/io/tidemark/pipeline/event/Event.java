@@ -10,9 +10,16 @@ import org.jspecify.annotations.Nullable;
  * Something that has happened, with its particulars in the order in which they were added.
  *
  * @param cause the failure that the event reports; the metrics count failures by their kind; null if there is none
+ * @param general the event before its commands got {@link ClusterHints}; null if they have none
  */
 public record Event(
-        EventKind kind, List<Field> fields, @Nullable Throwable cause) {
+        EventKind kind,
+        List<Field> fields,
+        @Nullable Throwable cause,
+        @Nullable Event general) {
+    public Event(EventKind kind, List<Field> fields, @Nullable Throwable cause) {
+        this(kind, fields, cause, null);
+    }
 
     /** A particular of an event. Its value is printed, so it must not be a secret. */
     public record Field(String name, String value) {}
@@ -46,7 +53,13 @@ public record Event(
                 fields.stream()
                         .map(field -> field.name().equals("why") ? new Field("why", hints.in(field.value())) : field)
                         .toList(),
-                cause);
+                cause,
+                withoutHints());
+    }
+
+    /** Returns the event as it was reported, for a reader who has named the configuration in another way. */
+    public Event withoutHints() {
+        return general == null ? this : general;
     }
 
     public Event with(String name, long value) {

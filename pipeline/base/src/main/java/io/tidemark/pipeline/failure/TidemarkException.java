@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.failure;
 
+import io.tidemark.sinks.ObjectName;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public abstract sealed class TidemarkException extends RuntimeException
                 DeadlinePassed {
     private final transient List<String> details;
     private final @Nullable String hint;
+    private transient volatile @Nullable ObjectName object;
 
     TidemarkException(String message, @Nullable String hint, @Nullable Throwable cause) {
         this(message, List.of(), hint, cause);
@@ -47,6 +49,15 @@ public abstract sealed class TidemarkException extends RuntimeException
     /** Returns further lines to print, one fault on each, if there are several. */
     public final List<String> details() {
         return details;
+    }
+
+    /** Notes which stored object was being read. The stage that finds damage does not know that. */
+    public final void blame(ObjectName damaged) {
+        object = damaged;
+    }
+
+    public final boolean isAbout(ObjectName name) {
+        return name.equals(object) || (getCause() instanceof TidemarkException cause && cause.isAbout(name));
     }
 
     public final Optional<String> hint() {

@@ -26,7 +26,8 @@ public record ClusterHints(List<String> options) {
      */
     public static ClusterHints of(@Nullable Path config, String cluster, int clusters) {
         List<String> options = new ArrayList<>();
-        if (config != null) {
+        // Only the command of the recovery sheet uses /dev/null. The next command reads a real file.
+        if (config != null && (clusters > 1 || !config.equals(Path.of("/dev/null")))) {
             options.addAll(List.of("--config", config.toString()));
         }
         if (clusters > 1) {
@@ -41,7 +42,7 @@ public record ClusterHints(List<String> options) {
     }
 
     /** Returns whether {@link #in} may change this text. It is cheaper. */
-    public boolean mayChange(String text) {
+    private boolean mayChange(String text) {
         return !options.isEmpty() && text.contains(ShownCommand.OPENING);
     }
 

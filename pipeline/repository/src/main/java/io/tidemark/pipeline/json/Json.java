@@ -21,6 +21,8 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.host.EnumWord;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.ElementType;
@@ -48,14 +50,18 @@ public final class Json {
     private static final List<Class<?>> AS_TEXT = List.of(
             Lsn.class, TimelineId.class, WalSegmentName.class, BackupLabel.class, SystemIdentifier.class, Path.class);
 
-    private static final Gson GSON = new GsonBuilder()
-            .serializeNulls()
-            .disableHtmlEscaping()
-            .setExclusionStrategies(new Hiding())
-            .registerTypeAdapterFactory(new Adapters())
-            .create();
+    private static final Gson GSON = writer(ClusterHints.NONE);
 
     private Json() {}
+
+    private static Gson writer(ClusterHints hints) {
+        return new GsonBuilder()
+                .serializeNulls()
+                .disableHtmlEscaping()
+                .setExclusionStrategies(new Hiding())
+                .registerTypeAdapterFactory(new Adapters(hints))
+                .create();
+    }
 
     /** The field is left out if the component is null. */
     @Retention(RetentionPolicy.RUNTIME)
@@ -77,6 +83,11 @@ public final class Json {
         return GSON.toJson(value);
     }
 
+    /** Does the same, and lets the commands in each {@link Message} and in each failure act on one cluster. */
+    public static String of(Object value, ClusterHints hints) {
+        return (hints.options().isEmpty() ? GSON : writer(hints)).toJson(value);
+    }
+
     /** Returns one object with the fields of all these records, in their order, on one line. */
     public static String joined(List<? extends Record> parts) {
         JsonObject all = new JsonObject();
@@ -85,7 +96,7 @@ public final class Json {
         return all.toString();
     }
 
-    private static final class Adapters implements TypeAdapterFactory {
+    private record Adapters(ClusterHints hints) implements TypeAdapterFactory {
         @Override
         public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> token) {
             Class<?> type = token.getRawType();
@@ -97,7 +108,7 @@ public final class Json {
                         span -> gson.toJsonTree(List.of(((PageSpan) span).firstPage(), ((PageSpan) span).count())));
             }
             if (Throwable.class.isAssignableFrom(type)) {
-                return new Writing<>(failure -> gson.toJsonTree(((Throwable) failure).getMessage()));
+                return new Writing<>(failure -> message(gson.toJsonTree(((Throwable) failure).getMessage())));
             }
             if (Enum.class.isAssignableFrom(type)) {
                 return new Writing<>(constant -> new JsonPrimitive(word((Enum<?>) constant)));
@@ -111,7 +122,19 @@ public final class Json {
             TypeAdapter<T> plain = gson.getDelegateAdapter(this, token);
             Set<String> inline = named(type, Inline.class);
             Set<String> optional = named(type, IfPresent.class);
-            return new Writing<>(value -> arranged(plain.toJsonTree(value).getAsJsonObject(), inline, optional));
+            Set<String> messages = named(type, Message.class);
+            return new Writing<>(value -> {
+                JsonObject fields = plain.toJsonTree(value).getAsJsonObject();
+                messages.forEach(name -> fields.asMap().computeIfPresent(name, (any, text) -> message(text)));
+                return arranged(fields, inline, optional);
+            });
+        }
+
+        private JsonElement message(JsonElement value) {
+            if (value.isJsonArray()) {
+                value.getAsJsonArray().asList().replaceAll(this::message);
+            }
+            return value.isJsonPrimitive() ? new JsonPrimitive(hints.in(value.getAsString())) : value;
         }
 
         private static String word(Enum<?> constant) {

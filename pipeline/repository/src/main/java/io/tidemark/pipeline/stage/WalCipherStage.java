@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.stage;
 
-import io.tidemark.pipeline.wal.SegmentCheck;
-import io.tidemark.pipeline.wal.TimelineHistory;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -9,6 +7,8 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
+import io.tidemark.pipeline.wal.SegmentCheck;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -54,7 +54,8 @@ public final class WalCipherStage {
     public Flux<ByteBuf> decrypt(Flux<ByteBuf> found, SegmentCheck.Extent extent, TimelineHistory history) {
         return extent == SegmentCheck.Extent.WHOLE
                 ? decrypt(found)
-                : WrittenEnd.of(segment, history, decrypt(found)).flatMapMany(written -> writtenUpTo(written).decrypt(found));
+                : WrittenEnd.of(segment, history, decrypt(found))
+                        .flatMapMany(written -> writtenUpTo(written).decrypt(found));
     }
 
     /** Encrypts plain WAL as pg_tde would have written it. */

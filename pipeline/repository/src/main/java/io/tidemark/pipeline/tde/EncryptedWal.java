@@ -1,50 +1,32 @@
 package io.tidemark.pipeline.tde;
 
-import io.tidemark.sinks.ObjectMissing;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import java.util.function.UnaryOperator;
-import io.tidemark.pipeline.stage.ContentDigest;
-import java.util.function.BiConsumer;
-import java.util.Collections;
-import java.util.ArrayList;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
+import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.stage.WalCipherStage;
-import io.tidemark.pipeline.stage.WrittenEnd;
-import io.tidemark.pipeline.tde.EncryptedWalKeys;
-import io.tidemark.pipeline.tde.EncryptedSegment;
-import io.tidemark.pipeline.tde.CaptureReader;
-import io.tidemark.pipeline.tde.InternalKeys;
-import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.wal.SegmentCheck;
-import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -68,7 +50,9 @@ public final class EncryptedWal implements AutoCloseable {
 
     /** Returns the stage that decrypts those bytes. It fails with {@link KeysFailed} before the first byte if the keys are not available. */
     public UnaryOperator<Flux<ByteBuf>> decryption(EncryptedSegment segment, TimelineHistory history) {
-        return stored -> keys.of(segment).flatMapMany(found -> new WalCipherStage(found.wal(), segment.segment(), segment.size()).decrypt(stored, segment.extent(), history));
+        return stored -> keys.of(segment)
+                .flatMapMany(found -> new WalCipherStage(found.wal(), segment.segment(), segment.size())
+                        .decrypt(stored, segment.extent(), history));
     }
 
     /** Emits the history of the segment's timeline. If that cannot be read, any earlier timeline may be an ancestor. */
@@ -83,7 +67,8 @@ public final class EncryptedWal implements AutoCloseable {
     /** Emits the decrypted segment, given. pg_tde does not authenticate WAL, so only the check shows a wrong key: it ends with {@link IntegrityFailed}. */
     public Flux<ByteBuf> content(EncryptedSegment segment) {
         return history(segment).flatMapMany(history -> {
-            CheckWal check = new CheckWal(new SegmentCheck(segment.segment(), segment.extent(), system.value(), history));
+            CheckWal check =
+                    new CheckWal(new SegmentCheck(segment.segment(), segment.extent(), system.value(), history));
             return stored(segment).transform(decryption(segment, history)).transform(check::apply);
         });
     }
@@ -92,7 +77,9 @@ public final class EncryptedWal implements AutoCloseable {
     public Mono<String> sha256(EncryptedSegment segment) {
         return Mono.defer(() -> {
             DigestStage digest = new DigestStage();
-            return Buffers.drained(digest.apply(content(segment))).then(digest.digest()).map(ContentDigest::sha256);
+            return Buffers.drained(digest.apply(content(segment)))
+                    .then(digest.digest())
+                    .map(ContentDigest::sha256);
         });
     }
 

@@ -1,29 +1,19 @@
 package io.tidemark.pipeline.tde;
 
-import java.util.function.BiFunction;
-import java.util.function.BiConsumer;
-import io.tidemark.sinks.ObjectName;
-import static io.tidemark.sinks.InTurn.inTurn;
-
 import io.netty.buffer.ByteBuf;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
-import io.tidemark.pipeline.catalog.sealed.WalDecryption;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.sealed.WalDecryption;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.stage.CheckWal;
-import io.tidemark.pipeline.stage.WalCipherStage;
-import io.tidemark.pipeline.wal.SegmentCheck;
-import io.tidemark.pipeline.wal.TimelineHistory;
-import java.util.ArrayList;
+import io.tidemark.sinks.ObjectName;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Decrypts archived segments that are still encrypted by pg_tde, with the keys of the node that archived them. It holds keys only
@@ -39,7 +29,11 @@ public final class SegmentDecryption implements WalDecryption {
     }
 
     @Override
-    public Flux<ByteBuf> read(SealedObjects objects, List<SegmentForm> forms, BiConsumer<ObjectName, Throwable> passedOver, BiFunction<ObjectName, Flux<ByteBuf>, Flux<ByteBuf>> use) {
+    public Flux<ByteBuf> read(
+            SealedObjects objects,
+            List<SegmentForm> forms,
+            BiConsumer<ObjectName, Throwable> passedOver,
+            BiFunction<ObjectName, Flux<ByteBuf>, Flux<ByteBuf>> use) {
         return Flux.defer(() -> {
             List<EncryptedSegment> found = forms.stream()
                     .map(form -> EncryptedSegment.of(form.name(), form.facts()))
@@ -51,7 +45,8 @@ public final class SegmentDecryption implements WalDecryption {
             }
             return Flux.using(
                             () -> new EncryptedWal(objects, first.name().system(), principals.get()),
- wal -> wal.oneOf(found, passedOver).flatMapMany(one -> use.apply(one.objectName(), wal.content(one))))
+                            wal -> wal.oneOf(found, passedOver)
+                                    .flatMapMany(one -> use.apply(one.objectName(), wal.content(one))))
                     .doOnError(KeysFailed.class, why -> {
                         if (why.isTransient()) {
                             unanswered.put(first.capture(), why);
@@ -59,5 +54,4 @@ public final class SegmentDecryption implements WalDecryption {
                     });
         });
     }
-
 }

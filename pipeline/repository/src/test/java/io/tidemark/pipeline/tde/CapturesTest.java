@@ -245,7 +245,8 @@ final class CapturesTest {
         try (Repository repository = OpenedRepository.on(store);
                 OpenedFiles closed =
                         open(files, ring(TdeSet.bundled("old-versions").file("keyring.per")));
-                EncryptedWalKeys keys = new EncryptedWalKeys(new CaptureReader(repository.objects(), SYSTEM), principals)) {
+                EncryptedWalKeys keys =
+                        new EncryptedWalKeys(new CaptureReader(repository.objects(), SYSTEM), principals)) {
             put(repository, name, files, Scope.WAL, closed);
 
             for (int segment = 0; segment < 10; segment++) {

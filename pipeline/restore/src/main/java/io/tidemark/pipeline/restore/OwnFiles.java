@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore;
 
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
+
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.catalog.text.UtcTime;
@@ -10,6 +12,7 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.ReplayedTablespaces;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.server.AuthenticationFiles;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import io.tidemark.pipeline.restore.server.RemovedSettings;
@@ -76,14 +79,15 @@ public final class OwnFiles {
      *
      * @return what was changed in the configuration, for the user
      */
-    public List<String> write() throws IOException {
+    public List<Note> write() throws IOException {
         plan.config().write(plan.places().root());
         String heading = "by tidemark restore of backup " + plan.backup() + ", " + UtcTime.format(clock.instant());
         AutoConf.Rewritten conf = AutoConf.rewrite(
                 read(RestoredPaths.AUTO_CONF.under(plan.places().root())), plan.settings(), heading);
-        List<String> remarks = new ArrayList<>();
-        conf.removed().forEach(line -> remarks.add(RemovedSettings.remark(line)));
-        AuthenticationFiles moved = new AuthenticationFiles(plan.places().root(), plan.survey()::isAtTop, remarks::add);
+        List<Note> remarks = new ArrayList<>();
+        conf.removed().forEach(line -> remarks.add(RemovedSettings.note(line, plan.settings(), plan.notes())));
+        AuthenticationFiles moved = new AuthenticationFiles(
+                plan.places().root(), plan.survey()::isAtTop, text -> remarks.add(SERVER.of(text)));
         root.replace(RestoredPaths.AUTO_CONF, moved.in(conf.bytes()));
         if (plan.survey().configurationNames().contains(RestoredPaths.CONF)
                 && !plan.old().files().has(RestoredPaths.CONF)) {

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.restore;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
@@ -32,6 +34,7 @@ import io.tidemark.pipeline.restore.plan.PlannedKeys;
 import io.tidemark.pipeline.restore.plan.ReplayedTablespaces;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.DirectoryCheck;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import io.tidemark.pipeline.restore.request.SourceLost;
 import io.tidemark.pipeline.restore.tde.FileChange;
@@ -98,7 +101,7 @@ final class Restoration {
     /** Null before files are written, and for a cluster that pg_tde does not encrypt. */
     private @Nullable RestoredKeys keys;
     /** What the user should know after the restore. Each step adds to it. */
-    private final List<String> remarks = new ArrayList<>();
+    private final List<Note> remarks = new ArrayList<>();
 
     /**
      * @param before what this restore has already written with the plan of a repository that failed; null if nothing is written
@@ -158,7 +161,7 @@ final class Restoration {
      * Returns what the user should know after the restore. Fails with {@link SourceLost} if the repository failed; after that
      * nothing more is written.
      */
-    List<String> run() {
+    List<Note> run() {
         PlannedKeys planned = plan.keys();
         if (planned == null) {
             return carryOut();
@@ -166,7 +169,7 @@ final class Restoration {
         try (RestoredKeys made = prepare(planned)) {
             keys = made;
             // repeated from the plan, which may be hours old: the user starts the server next
-            remarks.addAll(planned.notes());
+            remarks.addAll(ROUTINE.of(planned.notes()));
             if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
                 made.findOnDisk(oldKeys.ofRelations(plan.places().root()));
             }
@@ -187,21 +190,18 @@ final class Restoration {
         }
     }
 
-    private List<String> carryOut() {
+    private List<Note> carryOut() {
         progress.expect(plan.bytes(), plan.steps());
         try {
             if (before == null) {
-                step(
-                        DIRECTORIES,
-                        () -> moves = plan.old()
-                                .makeRoom(plan.request().destination(), plan.places(), clock.instant(), remarks));
+                step(DIRECTORIES, this::makeRoom);
                 if (plan.start() == DirectoryState.OTHER_BACKUP) {
                     removeOtherRestore();
                 }
             }
             step(DIRECTORIES, this::markDirectories);
             if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
-                step("global/pg_control", () -> remarks.addAll(stopped.giveUp()));
+                step("global/pg_control", () -> remarks.addAll(SERVER.of(stopped.giveUp())));
                 removeExtraFiles();
             }
             step(DIRECTORIES, () -> {
@@ -221,11 +221,17 @@ final class Restoration {
         }
     }
 
+    private void makeRoom() throws IOException {
+        List<String> moved = new ArrayList<>();
+        moves = plan.old().makeRoom(plan.request().destination(), plan.places(), clock.instant(), moved);
+        remarks.addAll(SERVER.of(moved));
+    }
+
     private void writeOwnFiles() throws IOException {
         remarks.addAll(new OwnFiles(plan, directories.root(), clock).write());
         if (keys != null) {
             Path root = plan.places().root();
-            remarks.addAll(new RestoredKeyFiles(root, directories.root()).write(keys));
+            remarks.addAll(SERVER.of(new RestoredKeyFiles(root, directories.root()).write(keys)));
         }
         plan.old().wal().announce(plan.places(), plan.survey(), directories::at);
     }
@@ -282,7 +288,7 @@ final class Restoration {
             before.remove();
         }
         if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
-            remarks.addAll(stopped.saveWal(moves));
+            remarks.addAll(SERVER.of(stopped.saveWal(moves)));
         }
         requireOutside(places);
         directories.mark();

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
@@ -26,6 +27,7 @@ import io.tidemark.pipeline.restore.plan.OtherBackup;
 import io.tidemark.pipeline.restore.plan.PlanCompletion;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -104,7 +106,7 @@ public final class Restore implements AutoCloseable {
      * @param plan the plan that was carried out. It is not the first one if another repository took over
      * @param remarks what the user should know now, one line each
      */
-    public record Done(RestorePlan plan, List<String> remarks) {
+    public record Done(RestorePlan plan, List<Note> remarks) {
         public Done {
             remarks = List.copyOf(remarks);
         }
@@ -154,8 +156,7 @@ public final class Restore implements AutoCloseable {
         if (failure.kind() != FailureKind.INTEGRITY) {
             return failure;
         }
-        OtherBackup search = new OtherBackup(
-                request, restoreCommand.configuration().get(), other -> plan(other, offers, new SystemChoice(), null));
+        OtherBackup search = new OtherBackup(request, other -> plan(other, offers, new SystemChoice(), null));
         Set<BackupLabel> labels = new HashSet<>();
         for (Offer offer : offers) {
             try {
@@ -317,13 +318,13 @@ public final class Restore implements AutoCloseable {
         } catch (TidemarkException failure) {
             List<Offer> all = without(plan, offers);
             all.add(0, new Offer(plan.source().name(), Mono.just(plan.source())));
-            throw withOtherBackup(failure, plan.request(), all);
+            throw withOtherBackup(failure, plan.request().withBackup(plan.backup()), all);
         }
     }
 
     private Done withFailover(RestorePlan first, List<Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
         List<RuntimeException> failures = new ArrayList<>();
-        List<String> remarks = new ArrayList<>();
+        List<Note> remarks = new ArrayList<>();
         RestorePlan plan = first;
         List<Offer> others = offers;
         Unfinished before = null;
@@ -344,9 +345,10 @@ public final class Restore implements AutoCloseable {
                         .with("instead", plan.source().name())
                         .with("backup", next.backup())
                         .with("through", through));
-                remarks.add("repository \"" + plan.source().name() + "\" failed in the middle of the restore ("
-                        + lost.getMessage() + "): restored from \""
-                        + next.source().name() + "\", backup " + next.backup() + ", WAL through " + through);
+                remarks.add(
+                        SERVER.of("repository \"" + plan.source().name() + "\" failed in the middle of the restore ("
+                                + lost.getMessage() + "): restored from \""
+                                + next.source().name() + "\", backup " + next.backup() + ", WAL through " + through));
                 anew.accept(next);
                 plan = next;
             }

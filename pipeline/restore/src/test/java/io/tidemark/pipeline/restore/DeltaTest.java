@@ -22,6 +22,7 @@ import io.tidemark.pipeline.restore.request.Destination.Action;
 import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.Destination.Onto;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -193,7 +194,7 @@ final class DeltaTest {
         assertThat(wal(6)).exists();
         assertThat(wal(7)).as("it waits to be written").doesNotExist();
         assertThat(scratch.resolve("data.wal")).as("recovery replays all of it").doesNotExist();
-        assertThat(String.join("\n", done.remarks())).contains("recovery replays it", name(5), name(6));
+        assertThat(String.join("\n", Note.texts(done.remarks()))).contains("recovery replays it", name(5), name(6));
     }
 
     /** PostgreSQL removes the WAL after the point where it is promoted. */

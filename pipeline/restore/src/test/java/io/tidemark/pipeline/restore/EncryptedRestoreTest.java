@@ -30,6 +30,7 @@ import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.tde.KeyOpening;
 import io.tidemark.pipeline.tde.OpenedFiles;
@@ -222,9 +223,11 @@ final class EncryptedRestoreTest {
         TdeOrigin origin = bench.stored(TdeSet.bundled("basic"), TdeOrigin.Keys.KEPT);
         KeySources sources = TdeOrigin.sources(origin.ring(), Map.of("box", bench.otherRing()));
 
-        assertThat(String.join("\n", bench.plan(sources, TdeBench.OTHER).notes()))
+        assertThat(String.join(
+                        "\n", Note.texts(bench.plan(sources, TdeBench.OTHER).notes())))
                 .contains("still lists the origin's key providers", "pg_tde_delete_global_key_provider");
-        assertThat(String.join("\n", bench.plan(sources, KeyChoice.ORIGINS).notes()))
+        assertThat(String.join(
+                        "\n", Note.texts(bench.plan(sources, KeyChoice.ORIGINS).notes())))
                 .doesNotContain("still lists");
     }
 
@@ -404,8 +407,10 @@ final class EncryptedRestoreTest {
         bench.repository.wal(1, 3, 5);
 
         RestorePlan plan = bench.plan(sources, KeyChoice.ORIGINS);
-        assertThat(plan.notes()).anyMatch(note -> note.contains("WITHOUT pg_tde") && note.contains("auto_explain"));
-        assertThat(TdeBench.run(plan, sources).remarks()).anyMatch(remark -> remark.contains("WITHOUT pg_tde"));
+        assertThat(Note.texts(plan.notes()))
+                .anyMatch(note -> note.contains("WITHOUT pg_tde") && note.contains("auto_explain"));
+        assertThat(Note.texts(TdeBench.run(plan, sources).remarks()))
+                .anyMatch(remark -> remark.contains("WITHOUT pg_tde"));
     }
 
     /** On Debian, the configuration lies outside of the data directory. On a new host it is as it was installed. */
@@ -420,7 +425,7 @@ final class EncryptedRestoreTest {
         RestorePlan plan = bench.plan(sources, KeyChoice.ORIGINS);
         TdeBench.run(plan, sources);
 
-        assertThat(plan.notes())
+        assertThat(Note.texts(plan.notes()))
                 .anyMatch(note -> note.startsWith("shared_preload_libraries is set in postgresql.auto.conf"))
                 .noneMatch(note -> note.contains("must have pg_tde"));
         assertThat(bench.target().resolve("postgresql.auto.conf"))
@@ -432,8 +437,8 @@ final class EncryptedRestoreTest {
     void filesOfAProviderThatAreNotHere_areNamed() {
         TdeOrigin origin = bench.stored(TdeSet.bundled("basic"), TdeOrigin.Keys.KEPT);
 
-        List<String> remarks = bench.restored(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS)
-                .remarks();
+        List<String> remarks = Note.texts(bench.restored(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS)
+                .remarks());
 
         assertThat(remarks).anyMatch(remark -> remark.contains("/srv/tidemark-fixtures/basic.keyring"));
     }
@@ -480,7 +485,8 @@ final class EncryptedRestoreTest {
         assertThat(PlanText.lines(plan, ZoneOffset.UTC))
                 .anyMatch(line -> line.contains("principal key \"of next year\"")
                         && line.contains("for WAL from 0/4000050 on: MISSING"));
-        assertThat(plan.notes()).anyMatch(note -> note.startsWith("WARNING: principal key \"of next year\""));
+        assertThat(Note.texts(plan.notes()))
+                .anyMatch(note -> note.startsWith("WARNING: principal key \"of next year\""));
     }
 
     /** The version of pg_tde on this host is known only when the server starts. */
@@ -488,8 +494,8 @@ final class EncryptedRestoreTest {
     void versionOfPgTdeThatReadsTheKeyFiles_isNamed() {
         TdeOrigin origin = bench.stored(TdeSet.bundled("basic"), TdeOrigin.Keys.KEPT);
 
-        assertThat(bench.plan(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS)
-                        .notes())
+        assertThat(Note.texts(bench.plan(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS)
+                        .notes()))
                 .anyMatch(note -> note.contains("of pg_tde 2.2: an older pg_tde refuses to start"))
                 .noneMatch(note -> note.contains("older than pg_tde 2.2"));
     }

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,7 +139,7 @@ final class InsiderTest {
         Running.run(plan);
 
         assertThat(target.resolve("base/5/way")).doesNotExist();
-        assertThat(plan.notes()).anyMatch(note -> note.contains("base/5/way"));
+        assertThat(Note.texts(plan.notes())).anyMatch(note -> note.contains("base/5/way"));
         removeControl();
     }
 

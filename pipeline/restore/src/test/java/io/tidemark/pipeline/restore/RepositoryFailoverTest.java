@@ -13,6 +13,7 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.sinks.StoreUnavailable;
@@ -136,7 +137,7 @@ final class RepositoryFailoverTest {
                 .contains(new Event.Field("repository", "paris"), new Event.Field("why", "no route"));
         assertThat(events.get(1).fields())
                 .contains(new Event.Field("repository", "oslo"), new Event.Field("instead", "paris"));
-        assertThat(done.remarks().get(0)).contains("paris", "no route", "oslo", "000000010000000000000006");
+        assertThat(Note.texts(done.remarks()).get(0)).contains("paris", "no route", "oslo", "000000010000000000000006");
     }
 
     /**
@@ -172,7 +173,7 @@ final class RepositoryFailoverTest {
                 break;
             }
             takenOver++;
-            assertThat(done.remarks()).hasSize(1);
+            assertThat(Note.texts(done.remarks())).hasSize(1);
             assertThat(tree(target)).isEqualTo(expected);
             assertThat(onlyNew).isEmptyDirectory();
             assertThat(scratch.resolve("both").resolve(VERSION).resolve("1")).hasContent("old rows");
@@ -198,7 +199,8 @@ final class RepositoryFailoverTest {
         Restore.Done done = restored(damaged);
 
         assertThat(done.plan().source().name()).isEqualTo("oslo");
-        assertThat(done.remarks()).anyMatch(remark -> remark.contains("paris") && remark.contains("encrypted segment"));
+        assertThat(Note.texts(done.remarks()))
+                .anyMatch(remark -> remark.contains("paris") && remark.contains("encrypted segment"));
         assertThat(target.resolve("base/5/9")).hasBinaryContent(RandomContent.random(300_000, 9));
     }
 

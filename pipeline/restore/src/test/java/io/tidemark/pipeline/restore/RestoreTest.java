@@ -24,6 +24,7 @@ import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination.Action;
 import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -103,7 +104,8 @@ final class RestoreTest {
         RestorePlan plan = plan(RestoreRequest.latest(target));
 
         assertThat(plan.through()).contains("000000010000000000000005");
-        assertThat(plan.notes()).anySatisfy(note -> assertThat(note).contains("left out: 000000010000000000000100"));
+        assertThat(Note.texts(plan.notes()))
+                .anySatisfy(note -> assertThat(note).contains("left out: 000000010000000000000100"));
     }
 
     @Test
@@ -241,7 +243,8 @@ final class RestoreTest {
         assertThat(young.settings().get(0).value())
                 .contains(" --through 000000010000000000000004 --streamed 0/5000100 ");
         assertThat(young.settings()).contains(new ServerSetting("recovery_target_timeline", "2"));
-        assertThat(young.notes()).anySatisfy(note -> assertThat(note).contains("recovery ends where it begins"));
+        assertThat(Note.texts(young.notes()))
+                .anySatisfy(note -> assertThat(note).contains("recovery ends where it begins"));
         assertThat(later.settings()).contains(new ServerSetting("recovery_target_lsn", ""));
     }
 
@@ -318,7 +321,8 @@ final class RestoreTest {
     void forkWithPlainWal_isNamedInThePlan() {
         withOwnWal(TestBackup.ofDirectory(STOPPED)).directory("open_pg_tde").store(repository);
 
-        assertThat(plan(RestoreRequest.latest(target)).notes()).anyMatch(note -> note.contains("open_pg_tde"));
+        assertThat(Note.texts(plan(RestoreRequest.latest(target)).notes()))
+                .anyMatch(note -> note.contains("open_pg_tde"));
     }
 
     @Test
@@ -490,7 +494,7 @@ final class RestoreTest {
         RestorePlan plan = Running.plan(RestoreRequest.latest(target), down, Sources.of(repository));
 
         assertThat(plan.repositories()).containsExactly("local");
-        assertThat(plan.notes()).anyMatch(note -> note.contains("no route"));
+        assertThat(Note.texts(plan.notes())).anyMatch(note -> note.contains("no route"));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.tde.KeyOpening;
 import io.tidemark.pipeline.tde.OpenedFiles;
@@ -112,7 +113,8 @@ final class RingOfACopyTest {
         RestorePlan plan = bench.plan(sources(), KeyChoice.ORIGINS);
         TdeBench.run(plan, sources());
 
-        assertThat(plan.notes()).anyMatch(note -> note.startsWith("the key ring 'keyring.per' in the backup is older"));
+        assertThat(Note.texts(plan.notes()))
+                .anyMatch(note -> note.startsWith("the key ring 'keyring.per' in the backup is older"));
         assertThat(Files.readAllBytes(bench.target().resolve(RING))).startsWith(old);
         assertThat(namesInCopy()).contains("basic-server-2", "basic-default-2").doesNotHaveDuplicates();
         assertCopyOpensByItself();

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -214,7 +215,7 @@ final class RivalBranchesTest {
         RestorePlan rival = plan(latest(wal.second().name(3)));
 
         assertThat(rival.backup()).isEqualTo(new BackupLabel("20261127T020000Z-0a1b2c"));
-        assertThat(rival.notes())
+        assertThat(Note.texts(rival.notes()))
                 .anySatisfy(note -> assertThat(note).contains("20261127T030000Z-0a1b2d", "another branch"));
         assertThat(plan(latest(wal.first().name(3))).backup()).isEqualTo(new BackupLabel("20261127T030000Z-0a1b2d"));
     }
@@ -239,7 +240,8 @@ final class RivalBranchesTest {
         RestorePlan plan = plan(latest());
 
         assertThat(plan.through()).contains("000000010000000000000006");
-        assertThat(plan.notes()).anySatisfy(note -> assertThat(note).contains("written twice, from 0/300000"));
+        assertThat(Note.texts(plan.notes()))
+                .anySatisfy(note -> assertThat(note).contains("written twice, from 0/300000"));
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -183,7 +184,7 @@ final class ScatteredKeysTest {
 
         assertThat(Files.readString(bench.target().resolve("postgresql.auto.conf")))
                 .contains("\narchive_mode = 'on'\n");
-        assertThat(plan.notes()).anyMatch(note -> note.contains("from always to on"));
+        assertThat(Note.texts(plan.notes())).anyMatch(note -> note.contains("from always to on"));
     }
 
     private RestoreRequest inTheOriginsPlace() {

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination.Action;
 import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -46,7 +47,8 @@ final class TargetPlanTest {
         RestorePlan plan = plan(Action.PROMOTE);
 
         assertThat(plan.settings()).contains(new ServerSetting("recovery_target_action", "promote"));
-        assertThat(plan.notes()).anySatisfy(note -> assertThat(note).contains("promoted", "--action pause"));
+        assertThat(Note.texts(plan.notes()))
+                .anySatisfy(note -> assertThat(note).contains("promoted", "--action pause"));
     }
 
     @Test
@@ -55,7 +57,7 @@ final class TargetPlanTest {
         RestorePlan plan = plan(Action.PAUSE);
 
         assertThat(plan.settings()).contains(new ServerSetting("recovery_target_action", "pause"));
-        assertThat(plan.notes())
+        assertThat(Note.texts(plan.notes()))
                 .anySatisfy(note -> assertThat(note).contains("waits forever", "pg_wal_replay_resume()"));
     }
 

@@ -12,10 +12,11 @@ import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
@@ -135,27 +136,23 @@ public final class ArchiveGetCommand implements Verb {
             }
             // For a promotion, a configuration that cannot be used is like a repository that cannot be read.
             Origin origin = Origin.find(null, context.workingDirectory());
-            WalFetcher fetcher = WalOperations.unconfigured(context, origin, unusable)
+            WalFetcher fetcher = WalOperations.unconfigured(context.site(), origin, unusable)
                     .forStandby(standbyOptions(
-                            context, origin, ProcessHandle.current().pid(), null, null));
+                            context.site(), origin, ProcessHandle.current().pid(), null, null));
             return await(fetcher.fetch(request(origin)).flatMap(ArchiveGetCommand::code));
         }
     }
 
     private StandbyOptions standbyOptions(
-            CommandContext context,
-            Origin origin,
-            long process,
-            @Nullable String connection,
-            @Nullable TimeMarks marks) {
+            Site site, Origin origin, long process, @Nullable String connection, @Nullable TimeMarks marks) {
         return new StandbyOptions(
                 caller(origin, process),
                 standby ? StandbyOptions.WithoutArchive.GO_ON : StandbyOptions.WithoutArchive.WAIT,
                 Mono.usingWhen(
-                                WalOperations.ownServer(context, origin.directory(), connection),
+                                WalOperations.ownServer(site, origin.directory(), connection),
                                 StandbyState::ask,
                                 PostgresConnection::close)
-                        .timeout(QUESTION_LIMIT, context.files())
+                        .timeout(QUESTION_LIMIT, site.files())
                         .onErrorComplete(Exception.class),
                 marks);
     }
@@ -188,7 +185,7 @@ public final class ArchiveGetCommand implements Verb {
     private ExitCode runHere(CommandContext context, NextCall next) {
         AtomicReference<Asked> asked = new AtomicReference<>();
         Mono<ExitCode> answer = Mono.defer(() -> answered(
-                context,
+                context.site(),
                 context.cluster(),
                 Path.of(""),
                 ProcessHandle.current().pid(),
@@ -197,7 +194,7 @@ public final class ArchiveGetCommand implements Verb {
                     return fetcher.fetch(request);
                 }));
         if (asOf != null) {
-            context.readAsOf(fixedTime(asOf));
+            context.site().readAsOf(fixedTime(asOf));
         }
         ExitCode code = await(next.startDaemonAfter(answer));
         Asked done = asked.get();
@@ -229,18 +226,18 @@ public final class ArchiveGetCommand implements Verb {
 
     /** @param workingDirectory of the process that asks */
     public Mono<ExitCode> answered(
-            CommandContext context, ClusterSettings cluster, Path workingDirectory, long process, Fetching fetching) {
+            Site site, ClusterSettings cluster, Path workingDirectory, long process, Fetching fetching) {
         if (isSkipped()) {
             return Mono.just(ExitCode.ABSENT);
         }
         return Mono.fromCallable(() -> Origin.find(cluster.dataDirectory(), workingDirectory))
-                .subscribeOn(context.files())
+                .subscribeOn(site.files())
                 .flatMap(origin -> {
-                    WalOperations operations = new WalOperations(context, cluster);
+                    WalOperations operations = new WalOperations(site, cluster);
                     WalFetcher fetcher = operations
                             .fetcher(origin, repositories)
                             .forStandby(
-                                    standbyOptions(context, origin, process, cluster.connection(), operations.marks()));
+                                    standbyOptions(site, origin, process, cluster.connection(), operations.marks()));
                     return fetching.fetch(origin, repositories, fetcher, request(origin))
                             .flatMap(ArchiveGetCommand::code);
                 });

@@ -4,9 +4,9 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalArchiver;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.engine.operation.WalOperations.Reach;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ public final class ArchivePushCommand implements Verb {
         return Mono.fromCallable(() -> {
                     Origin origin = Origin.find(context.cluster().dataDirectory(), Path.of(""));
                     return new Pushed(
-                            origin, new WalOperations(context, context.cluster()).archiver(origin, Reach.ALL));
+                            origin, new WalOperations(context.site(), context.cluster()).archiver(origin, Reach.ALL));
                 })
                 .subscribeOn(context.files())
                 .flatMap(pushed -> pushed.archiver().push(file()).thenReturn(pushed));

@@ -1,10 +1,9 @@
 package io.tidemark.pipeline.cli.archive;
 
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Invocation;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +64,8 @@ public final class HandParser {
         HandParser parser = new HandParser("archive-get");
         parser.read(args);
         ArchiveGetCommand command = new ArchiveGetCommand();
-        if (parser.positional.size() == 4 && WalSegmentName.isName(parser.positional.get(3))) {
+        // %r may be all zeros, which is the name of no segment.
+        if (parser.positional.size() == 4 && parser.positional.get(3).matches("[0-9A-F]{24}")) {
             command.restartPoint = parser.positional.remove(3);
         }
         parser.requireWords(3, "tidemark archive-get %f %p, and on a standby with %r after them");

@@ -2,14 +2,14 @@ package io.tidemark.pipeline.cli.archive;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.batch.Batch;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.BackgroundStart;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ final class NextCall {
                 SocketPlace.allOfThisProcess(System.getenv()),
                 Path.of("/proc"),
                 context.clock(),
-                context.events());
+                context.site().events());
     }
 
     private Path client() {
@@ -112,7 +112,7 @@ final class NextCall {
                 () -> ConfigurationReader.readFile(options.config(), environment, context.workingDirectory())
                         .equals(context.effective().file()),
                 startMillis + Math.min(LONGEST_BATCH.toMillis(), deadline.toMillis() / 2));
-        Batch.run(origin, call, context.files(), context.events(), work);
+        Batch.run(origin, call, context.files(), context.site().events(), work);
     }
 
     /**

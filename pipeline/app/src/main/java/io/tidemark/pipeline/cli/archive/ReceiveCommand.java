@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.archive;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.ReceiveRules;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.ReceiveOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.ReplicationSlot;
 import io.tidemark.pipeline.receive.Heartbeat;
@@ -65,7 +65,7 @@ public final class ReceiveCommand implements Verb {
             if (heartbeatFile != null) {
                 heartbeat.showIn(context.workingDirectory().resolve(heartbeatFile));
             }
-            new ReceiveOperation(context, context.cluster(), rules).run(Receiver.Refusal.ENDS_IT, heartbeat);
+            new ReceiveOperation(context.site(), context.cluster(), rules).run(Receiver.Refusal.ENDS_IT, heartbeat);
         }
         return ExitCode.DONE;
     }

@@ -8,19 +8,20 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.heads.BackupNote;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.repository.ExpireText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.OpenedRepositories;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
@@ -28,7 +29,6 @@ import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.TemporaryDirectory;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.sinks.decorator.Meter;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,14 +132,14 @@ public final class BackupCommand implements Verb {
         requireFitting();
         Path source = directory == null ? null : context.workingDirectory().resolve(directory);
         try (OpenedRepositories opened = OpenedRepositories.open(
-                context, context.cluster(), (repository, why) -> leftOut(context, repository, why))) {
+                context.site(), context.cluster(), (repository, why) -> leftOut(context, repository, why))) {
 
             BackupOperation backup = new BackupOperation(
-                    context,
+                    context.site(),
                     context.cluster(),
                     opened.all(),
                     TemporaryDirectory.forLargeFiles(),
-                    new BackupOperation.Wish(
+                    new BackupOperation.Options(
                             full ? BackupKind.FULL : BackupKind.INCREMENTAL,
                             null,
                             force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED,
@@ -148,7 +148,11 @@ public final class BackupCommand implements Verb {
             OnlineBackup.Request request = asked(context.configuration().backup());
             List<String> names = opened.all().stream().map(Repository::name).toList();
             if (!dryRun) {
-                ProgressLine progress = new ProgressLine("backup", context.console(), context.clock(), context.cpu());
+                ProgressLine progress = new ProgressLine(
+                        "backup",
+                        context.console(),
+                        context.clock(),
+                        context.site().cpu());
                 finish(
                         context,
                         opened.all(),
@@ -211,7 +215,8 @@ public final class BackupCommand implements Verb {
         BackupLabel label = finished.result().header().label();
         if (hold) {
             try {
-                opened.forEach(repository -> new ExpireOperation(context, context.cluster()).hold(repository, label));
+                opened.forEach(
+                        repository -> new ExpireOperation(context.site(), context.cluster()).hold(repository, label));
             } catch (RuntimeException why) {
                 throw new StoreFailed(
                         "backup " + label + " is stored, but could not be held: " + why.getMessage(),
@@ -228,7 +233,10 @@ public final class BackupCommand implements Verb {
         report(
                 context,
                 new Result(
-                        BackupJson.of(finished.result()), hold, ExpireText.json(finished.expiry()), context.requests()),
+                        BackupJson.of(finished.result()),
+                        hold,
+                        ExpireText.json(finished.expiry()),
+                        context.site().requests()),
                 text,
                 context.console().report(good ? Weight.GOOD : Weight.NEEDS_A_PERSON));
         if (fault != null) {
@@ -266,9 +274,9 @@ public final class BackupCommand implements Verb {
         return BackupOperation.request(asked, timeline == null ? null : timeline(timeline));
     }
 
-    private void report(CommandContext context, Record result, List<String> text, PrintStream lines) {
+    private void report(CommandContext context, Record result, List<String> text, Output lines) {
         if (json) {
-            context.console().out().println(Json.of(result));
+            context.console().out().json(result);
         } else {
             text.forEach(lines::println);
         }

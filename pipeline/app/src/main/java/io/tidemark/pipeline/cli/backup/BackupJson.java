@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +42,7 @@ final class BackupJson {
             List<String> repositories,
             Map<String, String> failedRepositories,
             Encryption encryption,
-            List<String> warnings,
+            @Message List<String> warnings,
             long badBlocks,
             long badFileCount,
             List<BadFile> badFiles) {}
@@ -54,7 +55,7 @@ final class BackupJson {
             List<Place> tablespaces,
             List<String> repositories,
             Encryption encryption,
-            List<String> warnings) {}
+            @Message List<String> warnings) {}
 
     record OfServer(
             String server,
@@ -65,7 +66,7 @@ final class BackupJson {
             @Json.Inline Reading reading,
             List<String> repositories,
             Encryption encryption,
-            List<String> warnings) {}
+            @Message List<String> warnings) {}
 
     record Cluster(
             SystemIdentifier systemIdentifier,
@@ -78,7 +79,7 @@ final class BackupJson {
 
     record Reading(
             BackupResult.Way read,
-            @Json.IfPresent @Nullable String readWhy,
+            @Json.IfPresent @Message @Nullable String readWhy,
             @Json.Inline BackupResult.@Nullable Summaries summaries) {}
 
     record Place(long oid, String location) {}

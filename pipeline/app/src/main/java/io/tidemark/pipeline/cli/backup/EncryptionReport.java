@@ -2,7 +2,7 @@ package io.tidemark.pipeline.cli.backup;
 
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import java.util.ArrayList;

@@ -3,20 +3,19 @@ package io.tidemark.pipeline.cli.check;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.notify.Destinations;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.CarriedConfiguration;
-import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.operation.CheckOperation;
 import io.tidemark.pipeline.failure.UsageError;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,7 +104,7 @@ public final class CheckCommand implements Verb {
         Instant begun = context.clock().instant();
         List<Finding> findings = new ArrayList<>();
         ServiceProbe service = ServiceProbe.of(context);
-        new CheckOperation(context, cluster, deadline, dryRun ? Mode.DRY_RUN : Mode.TRY)
+        new CheckOperation(context.site(), cluster, deadline, dryRun ? Mode.DRY_RUN : Mode.TRY)
                 .run(
                         archiveCommand,
                         service,
@@ -113,14 +112,14 @@ public final class CheckCommand implements Verb {
                                 context.configuration().daemon(),
                                 context.installation().libraries().resolve("tidemark-client"),
                                 service.status()),
-                        report -> new NotifyProbe(new Destinations(context), service).examine(report),
+                        report -> new NotifyProbe(new Destinations(context.site()), service).examine(report),
                         finding -> {
                             if (isExpected.test(finding)) {
                                 return;
                             }
                             findings.add(finding);
                             if (isPrinted(finding)) {
-                                PrintStream lines =
+                                Output lines =
                                         lines(context, finding.needsAPerson() ? Weight.NEEDS_A_PERSON : Weight.GOOD);
                                 CheckReport.lines(finding, context.console().reportIsColoured())
                                         .forEach(lines::println);
@@ -151,14 +150,14 @@ public final class CheckCommand implements Verb {
             return report.nagiosCode();
         }
         if (json) {
-            context.console().out().println(report.json(dryRun));
+            context.console().out().json(report.json(dryRun));
         } else {
             lines(context, Weight.GOOD).println(report.verdict());
         }
         return report.worst();
     }
 
-    private PrintStream lines(CommandContext context, Weight weight) {
+    private Output lines(CommandContext context, Weight weight) {
         return dryRun ? context.console().text() : context.console().report(weight);
     }
 
@@ -169,8 +168,8 @@ public final class CheckCommand implements Verb {
 
     /** Returns the archive_command that leads to the configuration of a context. */
     public static ExpectedCommand archiveCommand(CommandContext context, ClusterSettings cluster) {
-        List<String> words =
-                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory(), cluster);
+        List<String> words = context.site().carriedConfiguration();
+        words.addAll(List.of("--cluster", cluster.name()));
         int config = words.indexOf("--config");
         return new ExpectedCommand(
                 context.installation().launcher().toAbsolutePath(),

@@ -4,7 +4,8 @@ import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.config.Advice;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
         return finding.kind() == null ? ExitCode.DONE : ExitCode.of(finding.kind());
     }
 
-    String json(boolean dryRun) {
+    Record json(boolean dryRun) {
         Counts counts = new Counts(count(Verdict.OK), count(Verdict.SKIPPED), count(Verdict.WARN), count(Verdict.FAIL));
         List<Line> lines = findings.stream()
                 .map(one -> new Line(
@@ -114,8 +115,7 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
                         one.name(),
                         one.subject().isEmpty() ? null : one.subject()))
                 .toList();
-        return Json.of(
-                new Result(cluster, status(), worst().number(), dryRun, took.toMillis() / 1000.0, counts, lines));
+        return new Result(cluster, status(), worst().number(), dryRun, took.toMillis() / 1000.0, counts, lines);
     }
 
     private record Result(
@@ -132,8 +132,8 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
     private record Line(
             Verdict status,
             String probe,
-            String found,
-            @Json.IfPresent @Nullable String hint,
+            @Message String found,
+            @Json.IfPresent @Message @Nullable String hint,
             @Json.IfPresent @Nullable String advice,
             @Json.IfPresent @Nullable Map<String, Long> figures,
             @Json.IfPresent @Nullable Integer exitCode,

@@ -1,14 +1,13 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.extras.ConfigImportCommand;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.declaration.ConfigurationReference;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
-import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
+import io.tidemark.pipeline.engine.text.Printable;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,11 +44,11 @@ public final class ConfigCommand {
         @Override
         public ExitCode run(CommandContext context) {
 
-            PrintStream out = context.console().out();
+            Output out = context.console().out();
             if (json) {
-                out.println(Json.of(new Result(context.effective().lines().stream()
+                out.json(new Result(context.effective().lines().stream()
                         .map(line -> new Setting(line.key(), line.shown(), line.origin()))
-                        .toList())));
+                        .toList()));
             } else {
                 context.effective().lines().forEach(line -> out.println(text(line)));
             }
@@ -72,7 +71,7 @@ public final class ConfigCommand {
         @Override
         public ExitCode run(CommandContext context) {
 
-            context.console().out().print(ConfigurationReference.markdown());
+            context.console().out().verbatim().print(ConfigurationReference.markdown());
             return ExitCode.DONE;
         }
     }
@@ -86,7 +85,7 @@ public final class ConfigCommand {
         @Override
         public ExitCode run(CommandContext context) {
 
-            context.console().out().print(ConfigurationReference.template());
+            context.console().out().verbatim().print(ConfigurationReference.template());
             return ExitCode.DONE;
         }
     }

@@ -5,7 +5,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.DaemonRules;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.command;
 
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import java.time.Duration;
 import java.util.regex.Matcher;

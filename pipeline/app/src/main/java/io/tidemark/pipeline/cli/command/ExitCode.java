@@ -1,13 +1,7 @@
 package io.tidemark.pipeline.cli.command;
 
-import io.tidemark.crypto.CryptoException;
-import io.tidemark.crypto.KeyMismatch;
-import io.tidemark.crypto.MalformedKey;
+import io.tidemark.pipeline.engine.operation.report.FailureKinds;
 import io.tidemark.pipeline.failure.FailureKind;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.sinks.StoreException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 
 /**
  * The exit codes, as the table in docs/reference/exit-codes.md has them. A code never gets another meaning. {@code ExitCodeTest} compares
@@ -59,20 +53,7 @@ public enum ExitCode {
 
     /** Returns the exit code for a failure. An exception that Tidemark does not know is a bug. */
     public static ExitCode of(Throwable failure) {
-        if (failure instanceof TidemarkException ours) {
-            return of(ours.kind());
-        }
-        if (failure instanceof StoreException store) {
-            return of(store);
-        }
-        if (failure instanceof KeyMismatch || failure instanceof MalformedKey) {
-            return KEYS;
-        }
-        if (failure instanceof CryptoException) {
-            return INTEGRITY;
-        }
-        // A disk or a file could not be used, and no code closer to it has explained why.
-        return failure instanceof IOException || failure instanceof UncheckedIOException ? STORE : BUG;
+        return FailureKinds.of(failure).map(ExitCode::of).orElse(BUG);
     }
 
     /** Returns the first failure of two results, so that a command that goes on after a failure ends with that one's code. */
@@ -91,13 +72,6 @@ public enum ExitCode {
             case REFUSED -> REFUSED;
             case BUSY -> BUSY;
             case DEADLINE -> DEADLINE;
-        };
-    }
-
-    private static ExitCode of(StoreException failure) {
-        return switch (failure.kind()) {
-            case INTEGRITY -> INTEGRITY;
-            case MISSING, REFUSED, UNAVAILABLE, FULL, UNSUITABLE, INVALID_NAME -> STORE;
         };
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli.command;
 
-import io.tidemark.pipeline.engine.CommandContext;
 import java.time.Duration;
 
 /**

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.protocol.Call;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.stage.FileStamp;
 import java.io.IOException;

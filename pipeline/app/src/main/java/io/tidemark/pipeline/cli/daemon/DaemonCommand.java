@@ -2,16 +2,16 @@ package io.tidemark.pipeline.cli.daemon;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.Daemon;
 import io.tidemark.pipeline.daemon.DaemonSetup;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.FileThreads;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -42,11 +42,11 @@ public final class DaemonCommand implements Verb {
         FileThreads threads = new FileThreads("daemon");
         Daemon daemon = new Daemon(
                 setup(context),
-                new ServedWork(kind(), context, ScheduledBackupCommand.words(context)),
+                new ServedWork(kind(), context.site(), ScheduledBackupCommand.words(context)),
                 threads,
                 threads,
                 context.clock(),
-                context.events());
+                context.site().events());
         daemon.obeySignals();
         awaitDone(daemon.run().doFinally(signal -> threads.dispose()));
         return ExitCode.DONE;

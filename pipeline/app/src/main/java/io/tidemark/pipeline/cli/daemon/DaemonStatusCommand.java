@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,9 +25,11 @@ final class DaemonStatusCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        PrintStream out = context.console().out();
+        Output out = context.console().out();
         RunningDaemon daemon = new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files());
-        if (!(json ? daemon.statusAsJson(out::println) : daemon.status(line -> out.println(Printable.of(line))))) {
+        if (!(json
+                ? daemon.statusAsJson(out.verbatim()::println)
+                : daemon.status(line -> out.println(Printable.of(line))))) {
             out.println(
                     json
                             ? Json.of(Map.of("running", false))

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
 import picocli.CommandLine.Command;
 
 /** {@code daemon stop}: ends the running daemon in good order. */

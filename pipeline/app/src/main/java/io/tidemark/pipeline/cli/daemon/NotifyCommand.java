@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.daemon.notify.Destinations;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.Map;
@@ -33,7 +33,7 @@ public final class NotifyCommand {
 
         @Override
         public ExitCode run(CommandContext context) {
-            Destinations destinations = new Destinations(context);
+            Destinations destinations = new Destinations(context.site());
             Map<String, Runnable> tests =
                     heartbeat ? Map.of("notify.heartbeat", destinations::beat) : destinations.tests();
             if (tests.isEmpty()) {

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJob;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -34,7 +34,7 @@ public final class ScheduledBackupCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         GlobalOptions options = context.options();
-        new ScheduledJob(context, System.in, context.console().out())
+        new ScheduledJob(context.site(), System.in, context.console().out().verbatim())
                 .run(
                         options.cluster(),
                         file -> ConfigurationReader.readAgain(

@@ -8,10 +8,11 @@ import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.daemon.ahead.ArchiveLines;
 import io.tidemark.pipeline.daemon.protocol.Call;
@@ -21,9 +22,7 @@ import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Severity;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -112,7 +111,7 @@ final class ServedCalls implements CallHandler {
         }
         return asOf == null && asked.configuration().archivesLike(own.configuration())
                 ? work.apply(own)
-                : others.use(asked, own.context().effective(), asOf, work);
+                : others.use(asked, own.site().effective(), asOf, work);
     }
 
     private static Mono<CallOutcome> declined(String why) {
@@ -133,7 +132,7 @@ final class ServedCalls implements CallHandler {
                             output.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return new CallOutcome.Ended(Contract.ARCHIVE_COMMAND.number(ExitCode.of(failure)));
                         }))
-                .doOnNext(verdict -> tell(cluster, file, options, output));
+                .doOnNext(verdict -> tell(cluster, file, options, hints(now, call, options), output));
     }
 
     /**
@@ -145,16 +144,16 @@ final class ServedCalls implements CallHandler {
     }
 
     private static ClusterHints hints(Service now, Call call, GlobalOptions options) {
-        Configuration configuration = now.configuration();
-        return options.hints(
-                configuration, configuration.cluster(options.cluster()).name(), call.workingDirectory());
+        return options.hints(now.configuration(), call.workingDirectory());
     }
 
-    private void tell(ClusterSettings cluster, Path file, GlobalOptions options, CallerOutput output) {
+    private void tell(
+            ClusterSettings cluster, Path file, GlobalOptions options, ClusterHints hints, CallerOutput output) {
         Severity least = options.verbosity() == Verbosity.QUIET ? Severity.WARN : Severity.INFO;
         notes.take(cluster.name(), String.valueOf(file.getFileName())).stream()
                 .filter(event -> event.kind().severity().compareTo(least) >= 0)
-                .forEach(event -> output.say(StderrEvents.line(event)));
+                .forEach(event ->
+                        output.say(StderrEvents.line(event.withoutHints().with(hints))));
     }
 
     private Mono<CallOutcome> get(Service now, Call call, Invocation invocation, CallerOutput output) {
@@ -162,15 +161,14 @@ final class ServedCalls implements CallHandler {
         ArchiveGetCommand command = (ArchiveGetCommand) invocation.verb();
 
         ClusterSettings cluster = now.configuration().cluster(options.cluster());
-        return command.answered(
-                        now.context(), cluster, call.workingDirectory(), call.process(), now.recoveries()::fetch)
+        return command.answered(now.site(), cluster, call.workingDirectory(), call.process(), now.recoveries()::fetch)
                 .onErrorResume(
                         ServedCalls::isAnAnswer,
                         failure -> Mono.fromSupplier(() -> {
                             output.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return ExitCode.of(failure);
                         }))
-                .doOnNext(code -> tell(cluster, command.file(), options, output))
+                .doOnNext(code -> tell(cluster, command.file(), options, hints(now, call, options), output))
                 .map(code -> new CallOutcome.Ended(Contract.RESTORE_COMMAND.number(code)));
     }
 }

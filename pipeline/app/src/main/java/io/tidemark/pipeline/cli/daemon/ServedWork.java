@@ -16,9 +16,9 @@ import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Receivers;
 import io.tidemark.pipeline.daemon.service.Service;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.Site;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -29,7 +29,7 @@ import reactor.core.publisher.Mono;
  * The work of the daemon under the valid configuration: it answers calls, counts for the metrics, takes scheduled backups, and streams WAL.
  */
 final class ServedWork implements DaemonWork {
-    private final CommandContext daemon;
+    private final Site daemon;
     private final RecentWarnings events;
     private final FileNotes notes;
     private final OtherServices others;
@@ -51,13 +51,13 @@ final class ServedWork implements DaemonWork {
     private record Served(InForce<Service> service, ServedCalls calls) {}
 
     /** @param backup the command that takes a scheduled backup */
-    ServedWork(Kind kind, CommandContext daemon, List<String> backup) {
+    ServedWork(Kind kind, Site daemon, List<String> backup) {
         this.daemon = daemon;
         Engine engine = daemon.engine();
         this.events = new RecentWarnings(daemon.events(), engine.clock());
         this.notes = new FileNotes(events);
         // The metrics are those of the daemon's own clusters, so these services do not count.
-        this.others = new OtherServices(other -> daemon.with(other, Occasion.SERVICE, notes), engine.files());
+        this.others = new OtherServices(other -> daemon.forCaller(other, notes), engine.files());
         this.metrics = new HostMetrics(
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
         this.looking = metrics.start(engine.files());
@@ -72,17 +72,17 @@ final class ServedWork implements DaemonWork {
     @Override
     public void configure(EffectiveConfiguration configuration) {
         Service next = new Service(daemon.with(configuration, Occasion.SERVICE, metrics.counting(notes)));
-        metrics.watch(next.context());
+        metrics.watch(next.site());
         if (port != null) {
             port.moveTo(configuration.configuration().daemon().metrics());
         }
         if (schedules != null) {
             schedules.follow(
-                    next.context(),
+                    next.site(),
                     configuration.file()); // The old receivers end first, because each slot serves one connection.
             receivers.update(Disposables.disposed());
-            receivers.update(Receivers.start(next.context()));
-            notifications.follow(next.context());
+            receivers.update(Receivers.start(next.site()));
+            notifications.follow(next.site());
         }
         Served now = served;
         if (now == null) {

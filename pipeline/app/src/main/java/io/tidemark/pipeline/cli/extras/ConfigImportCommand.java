@@ -1,16 +1,15 @@
 package io.tidemark.pipeline.cli.extras;
 
 import com.google.gson.annotations.SerializedName;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.migration.Migration;
 import io.tidemark.pipeline.extras.migration.MigrationResult;
 import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.json.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,9 +69,9 @@ public final class ConfigImportCommand implements Verb {
 
     private void print(Console console, MigrationResult migrated, Path file, @Nullable String cluster) {
         if (json) {
-            console.out().println(json(migrated));
+            console.out().json(json(migrated));
         } else if (out == null) {
-            console.out().print(migrated.configuration());
+            console.out().verbatim().print(migrated.configuration());
             MigratedText.print(migrated, again(file, cluster), console.err());
         } else {
             console.out().println("wrote " + Printable.of(file.toString()));
@@ -96,13 +95,13 @@ public final class ConfigImportCommand implements Verb {
             List<String> commands,
             @SerializedName("archive_commands") List<Map<String, String>> archiveCommands) {}
 
-    private static String json(MigrationResult migrated) {
-        return Json.of(new Result(
+    private static Record json(MigrationResult migrated) {
+        return new Result(
                 migrated.configuration(),
                 migrated.remarks(),
                 migrated.commands(),
                 migrated.archiveCommands().stream()
                         .map(line -> Map.of("place", line.place(), "archive_command", line.command()))
-                        .toList()));
+                        .toList());
     }
 }

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.extras;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.demo.Demo;
 import io.tidemark.pipeline.extras.demo.Demo.Leftovers;
 import io.tidemark.pipeline.failure.UsageError;
@@ -64,7 +64,7 @@ public final class DemoCommand implements Verb {
                 context.installation(),
                 keep ? Leftovers.KEEP : Leftovers.REMOVE,
                 context.clock(),
-                context.random(),
+                context.site().random(),
                 context.console().verbatim().out()::println);
         if (stack) {
             demo.stack(

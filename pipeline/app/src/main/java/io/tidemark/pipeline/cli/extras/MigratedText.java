@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.extras;
 
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.migration.MigrationResult;
 import io.tidemark.pipeline.extras.migration.Remark;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +14,7 @@ final class MigratedText {
     private MigratedText() {}
 
     /** @param writing the command that writes the configuration to its file; empty if it has been written */
-    static void print(MigrationResult migrated, String writing, PrintStream out) {
+    static void print(MigrationResult migrated, String writing, Output out) {
         Map<String, StringBuilder> unneeded = new LinkedHashMap<>();
         for (Remark remark : migrated.remarks()) {
             if (remark.advice().isEmpty()) {

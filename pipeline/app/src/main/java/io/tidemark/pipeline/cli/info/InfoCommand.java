@@ -5,20 +5,19 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.KeysAuditText;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.engine.operation.report.NewestSettings;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -66,8 +65,8 @@ public final class InfoCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         InfoOperation operation = new InfoOperation(
-                context, context.cluster(), context.configuration().repositories(asOf.apply(context, chosen)));
-        PrintStream out = json ? context.console().out() : context.console().text();
+                context.site(), context.cluster(), context.configuration().repositories(asOf.apply(context, chosen)));
+        Output out = json ? context.console().out() : context.console().text();
         if (settings) {
             showSettings(context);
             return ExitCode.DONE;
@@ -77,28 +76,25 @@ public final class InfoCommand implements Verb {
                 throw new UsageError(
                         "not a backup label: \"" + Printable.of(label) + "\"", "`tidemark info` lists them");
             }
-            operation.backup(
-                    new BackupLabel(label),
-                    backup -> print(out, context.console().verbatim().text(), backup));
+            operation.backup(new BackupLabel(label), backup -> print(out, backup));
             return ExitCode.DONE;
         }
         List<Answer<Contents>> answers =
                 operation.contents(json ? InfoOperation.Keys.AUDITED : InfoOperation.Keys.LEFT_OUT);
-        InfoText text = new InfoText(answers);
-        Instant now = context.asOf().orElseGet(context.clock()::instant);
+        InfoText text = new InfoText(answers, context.console().hints());
+        Instant now = context.site().asOf().orElseGet(context.clock()::instant);
         List<Finding> findings = operation.findings(answers, now);
         if (json) {
-            answers.forEach(answer -> out.println(Json.of(InfoReport.of(answer, text.lags(answer), findings))));
+            answers.forEach(answer -> out.json(InfoReport.of(answer, text.lags(answer), findings)));
         } else {
             InfoStatus status = new InfoStatus(operation.cluster().name(), answers, findings, now);
             status.lines().forEach(out::println);
-            PrintStream verbatim = context.console().verbatim().text();
             boolean anyLags =
                     answers.stream().anyMatch(answer -> !text.lags(answer).isEmpty());
-            for (String line :
-                    verbose || anyLags || status.needsDetails() ? text.lines() : InfoOverview.lines(answers)) {
-                (InfoText.hasUsersText(line) ? verbatim : out).println(line);
-            }
+            (verbose || anyLags || status.needsDetails()
+                            ? text.lines()
+                            : InfoOverview.lines(answers, context.console().hints()))
+                    .forEach(out.verbatim()::println);
         }
         return exitCode(answers);
     }
@@ -108,11 +104,11 @@ public final class InfoCommand implements Verb {
             throw new UsageError("--settings shows those of the newest backup", "leave out the label");
         }
         RepositorySettings first = context.configuration().repositories(chosen).get(0);
-        try (Repository repository = await(context.open(context.cluster(), first))) {
+        try (Repository repository = await(context.site().open(context.cluster(), first))) {
             SettingsText text = SettingsText.of(
                     NewestSettings.in(repository), context.cluster().name());
             if (json) {
-                context.console().out().println(Json.of(text));
+                context.console().out().json(text);
             } else {
                 text.lines().forEach(context.console().verbatim().text()::println);
             }
@@ -129,13 +125,13 @@ public final class InfoCommand implements Verb {
                 .orElse(ExitCode.DONE);
     }
 
-    private void print(PrintStream out, PrintStream verbatim, InfoOperation.OneBackup backup) {
+    private void print(Output out, InfoOperation.OneBackup backup) {
         if (json) {
-            out.println(Json.of(InfoReport.Detail.of(backup)));
+            out.json(InfoReport.Detail.of(backup));
             return;
         }
         InfoText.lines(backup.repository(), backup.detail(), backup.lastCommit())
-                .forEach(line -> (InfoText.hasUsersText(line) ? verbatim : out).println(line));
+                .forEach(out.verbatim()::println);
         Optional.ofNullable(backup.keys())
                 .ifPresent(system -> KeysAuditText.lines(system).forEach(out::println));
     }

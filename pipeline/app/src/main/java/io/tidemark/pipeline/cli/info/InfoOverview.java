@@ -11,9 +11,10 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ final class InfoOverview {
 
     private InfoOverview() {}
 
-    static List<String> lines(List<Answer<Contents>> answers) {
+    static List<String> lines(List<Answer<Contents>> answers, ClusterHints hints) {
         List<String> lines = new ArrayList<>();
         boolean windowsDiffer = answers.stream()
                         .map(answer ->
@@ -48,7 +49,7 @@ final class InfoOverview {
                         + InfoStatus.window(requireNonNull(moments(answer).span())));
             }
             lines.add("  size        " + size(system, contents.packs().get(system.system())));
-            InfoText.add(lines, contents.rehearsals());
+            InfoText.add(lines, contents.rehearsals(), hints);
             moments(answer)
                     .restorePoints()
                     .forEach(point -> lines.add(

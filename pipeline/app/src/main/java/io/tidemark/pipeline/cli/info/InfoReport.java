@@ -24,6 +24,7 @@ import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
@@ -41,7 +42,7 @@ record InfoReport(
         @Json.Inline @Nullable Failed failed,
         @Json.Inline @Nullable Read read,
         List<Finding.Shown> findings) {
-    record Failed(String error, int exitCode) {}
+    record Failed(@Message String error, int exitCode) {}
 
     record Read(
             String cluster,
@@ -51,7 +52,7 @@ record InfoReport(
             List<String> lags,
             @Nullable Rehearsal lastRehearsal,
             @Nullable Rehearsal lastPassedRehearsal,
-            @Json.IfPresent @Nullable String productionProblem) {}
+            @Json.IfPresent @Message @Nullable String productionProblem) {}
 
     static InfoReport of(Answer<Contents> answer, List<String> lags, List<Finding> findings) {
         RuntimeException failure = answer.failure();
@@ -100,7 +101,7 @@ record InfoReport(
             long rivals,
             List<OfRivals> rivalWal,
             @Json.Inline @Nullable Recovery recovery,
-            @Json.IfPresent @Nullable List<String> notKnown) {
+            @Json.IfPresent @Message @Nullable List<String> notKnown) {
         static OfSystem of(Inventory system, Contents contents) {
             WalSegmentSize size = system.segmentSize();
             Recoverable moments = contents.recoverable().get(system.system());
@@ -143,7 +144,7 @@ record InfoReport(
             List<LogEvent.Shown> restorePoints,
             List<Long> abandonedTimelines,
             List<Choice> parallelTimelines,
-            @Json.IfPresent @Nullable String recoveryProblem) {
+            @Json.IfPresent @Message @Nullable String recoveryProblem) {
         static Recovery of(Recoverable moments) {
             TimelinesInUse inUse = moments.timelines();
             return new Recovery(
@@ -229,7 +230,7 @@ record InfoReport(
             boolean damaged,
             @Json.IfPresent @Nullable String note,
             @Json.IfPresent @Nullable Instant expires,
-            @Json.IfPresent @Nullable String problem,
+            @Json.IfPresent @Message @Nullable String problem,
             @Json.IfPresent AuditReport.@Nullable OfBackup pgTde) {
         static OfBackup of(
                 RootInfo.Backup one, @Nullable String note, KnownDamage damage, @Nullable AuditedSystem keys) {

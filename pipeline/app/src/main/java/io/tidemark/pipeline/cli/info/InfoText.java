@@ -23,10 +23,11 @@ import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import java.time.Instant;
@@ -44,7 +45,11 @@ final class InfoText {
 
     private final List<Answer<Contents>> looks;
 
-    InfoText(List<Answer<Contents>> looks) {
+    private final ClusterHints hints;
+
+    /** The lines also have names and notes of the user, so they are printed verbatim. Only their messages get the hints. */
+    InfoText(List<Answer<Contents>> looks, ClusterHints hints) {
+        this.hints = hints;
 
         this.looks = looks;
     }
@@ -102,13 +107,13 @@ final class InfoText {
                     + (look.repository().required() ? "required" : "optional"));
             Contents contents = look.result();
             if (contents == null) {
-                lines.add("  " + Printable.of(ErrorText.inOneLine(look.failure())));
+                lines.add("  " + hints.in(Printable.of(ErrorText.inOneLine(look.failure()))));
                 continue;
             }
             RootInfo info = contents.info();
             lines.add("  cluster id  " + info.cluster());
             lines.add("  keyset      generation " + info.generation());
-            add(lines, contents.rehearsals());
+            add(lines, contents.rehearsals(), hints);
             if (info.systems().isEmpty()) {
                 lines.add("  nothing is archived or backed up yet");
             }
@@ -123,12 +128,13 @@ final class InfoText {
         return lines;
     }
 
-    static void add(List<String> lines, Rehearsals rehearsals) {
+    static void add(List<String> lines, Rehearsals rehearsals, ClusterHints hints) {
         Rehearsal last = rehearsals.last();
         lines.add("  rehearsal   "
-                + (last == null
-                        ? "none yet: `tidemark rehearse` proves that a restore works"
-                        : text(last, rehearsals)));
+                + hints.in(
+                        last == null
+                                ? "none yet: `tidemark rehearse` proves that a restore works"
+                                : text(last, rehearsals)));
         Rehearsal passed = rehearsals.lastPassed();
         if (passed != null && !passed.equals(last)) {
             lines.add("  before it   " + text(passed, rehearsals));
@@ -176,19 +182,22 @@ final class InfoText {
         }
     }
 
-    private static void add(List<String> lines, KnownDamage damage) {
+    private void add(List<String> lines, KnownDamage damage) {
         damage.findings().stream()
                 .limit(MOST_DAMAGE)
-                .forEach(finding -> lines.add("    DAMAGED   " + Printable.of(finding.toString())));
-        count(lines, damage.findings().size() - MOST_DAMAGE, "more damaged objects; `tidemark verify` lists them");
+                .forEach(finding -> lines.add("    DAMAGED   " + hints.in(Printable.of(finding.toString()))));
+        count(
+                lines,
+                damage.findings().size() - MOST_DAMAGE,
+                hints.in("more damaged objects; `tidemark verify` lists them"));
     }
 
-    private static void add(List<String> lines, @Nullable Recoverable moments) {
+    private void add(List<String> lines, @Nullable Recoverable moments) {
         if (moments == null) {
             return;
         }
         if (!moments.problem().isEmpty()) {
-            lines.add("    recovery  not known: " + Printable.of(moments.problem()));
+            lines.add("    recovery  not known: " + hints.in(Printable.of(moments.problem())));
             return;
         }
         TimelinesInUse timelines = moments.timelines();
@@ -208,12 +217,6 @@ final class InfoText {
         moments.restorePoints()
                 .forEach(point -> lines.add(
                         "    point     " + point.time() + "  " + Printable.of(String.join("", point.names()))));
-    }
-
-    /** Returns whether a line, also of {@link InfoOverview}, may end with a user's own text: the name of a restore point, or a note. */
-    static boolean hasUsersText(String line) {
-        String first = line.stripLeading().split(" ", 2)[0];
-        return first.equals("point") || first.equals("note") || BackupLabel.isValid(first);
     }
 
     private static String period(@Nullable Instant from, @Nullable Instant until) {

@@ -1,7 +1,8 @@
 package io.tidemark.pipeline.cli.info;
 
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.NewestSettings;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ record SettingsText(
         @Nullable String dataDirectory,
         Map<String, String> settings,
         List<String> withheld,
-        List<String> warnings) {
+        @Message List<String> warnings) {
     static SettingsText of(NewestSettings newest, String cluster) {
         String libraries = newest.backup().libraries();
         return new SettingsText(

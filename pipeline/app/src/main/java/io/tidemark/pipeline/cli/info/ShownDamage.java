@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.hint.Message;
 import java.time.Instant;
 import java.util.List;
 
@@ -16,7 +17,7 @@ import java.util.List;
 public record ShownDamage(
         String object,
         Damage.Kind state,
-        String why,
+        @Message String why,
         Instant found,
         List<BackupLabel> backups,
         List<LogSpan> segments) {

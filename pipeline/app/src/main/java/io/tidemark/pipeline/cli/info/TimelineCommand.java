@@ -4,14 +4,14 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
@@ -20,7 +20,6 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.page.RecoveryPage;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,26 +90,26 @@ public final class TimelineCommand implements Verb {
             return ExitCode.DONE;
         }
         if (undo || system != null) {
-            context.hintAtNamedCluster();
             throw new UsageError(
                     "--undo and --system-identifier need --abandon",
                     "for example `tidemark timeline --abandon 2 --undo`");
         }
         ClusterSettings cluster = context.cluster();
-        List<Answer<RecoveryMap>> answers =
-                new InfoOperation(context, cluster, context.configuration().repositories(chosen)).maps();
+        List<Answer<RecoveryMap>> answers = new InfoOperation(
+                        context.site(), cluster, context.configuration().repositories(chosen))
+                .maps();
         List<RepositoryMap> maps = answers.stream()
                 .map(answer -> new RepositoryMap(
                         cluster.name(),
                         answer.repository().name(),
-                        context.hints(cluster.name()),
+                        context.site().hints(cluster.name()),
                         answer.result(),
                         answer.failure() == null ? null : ErrorText.inOneLine(answer.failure())))
                 .toList();
         if (html == null) {
             print(context, maps);
         } else if (html.equals("-")) {
-            context.console().out().print(RecoveryPage.file(maps));
+            context.console().out().verbatim().print(RecoveryPage.file(maps));
         } else {
             Path target = OptionText.parsed("--html", html, context.workingDirectory()::resolve);
             awaitDone(Mono.fromRunnable(() -> writePage(target, RecoveryPage.file(maps)))
@@ -123,7 +122,7 @@ public final class TimelineCommand implements Verb {
         if (html != null) {
             throw new UsageError("--abandon and --html: give only one of them");
         }
-        new ExpireOperation(context, context.cluster())
+        new ExpireOperation(context.site(), context.cluster())
                 .decide(
                         context.configuration().repositories(chosen),
                         system == null
@@ -138,7 +137,7 @@ public final class TimelineCommand implements Verb {
 
     private void print(CommandContext context, String repository, TimelineId timeline) {
         if (json) {
-            context.console().out().println(Json.of(new Decided(repository, timeline.number(), !undo)));
+            context.console().out().json(new Decided(repository, timeline.number(), !undo));
         } else {
             context.console()
                     .report(Console.Weight.GOOD)
@@ -171,7 +170,7 @@ public final class TimelineCommand implements Verb {
     private void print(CommandContext context, List<RepositoryMap> maps) {
         for (int i = 0; i < maps.size(); i++) {
             if (json) {
-                context.console().out().println(Json.of(TimelineReport.of(maps.get(i))));
+                context.console().out().json(TimelineReport.of(maps.get(i)));
                 continue;
             }
             if (i > 0) {

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record TimelineReport(
         String cluster,
         String repository,
-        @Json.IfPresent @Nullable String error,
+        @Json.IfPresent @Message @Nullable String error,
         @Json.Inline @Nullable Read read) {
 
     static TimelineReport of(RepositoryMap repository) {
@@ -36,7 +37,7 @@ record TimelineReport(
                                 map.lanes().stream()
                                         .map(lane -> Timeline.of(map, lane))
                                         .toList(),
-                                map.doubts(),
+                                map.doubts().stream().map(Object::toString).toList(),
                                 map.damage(),
                                 map.rehearsals().last(),
                                 map.production().problem().orElse(null)));
@@ -48,10 +49,10 @@ record TimelineReport(
             @Nullable Instant recoverableUntil,
             @Nullable Instant lastCommit,
             List<Timeline> timelines,
-            List<String> doubts,
+            @Message List<String> doubts,
             List<String> damage,
             @Nullable Rehearsal lastRehearsal,
-            @Json.IfPresent @Nullable String productionProblem) {}
+            @Json.IfPresent @Message @Nullable String productionProblem) {}
 
     record Timeline(
             SystemIdentifier system,

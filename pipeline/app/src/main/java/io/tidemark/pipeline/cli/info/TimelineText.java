@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.info;
 
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.inspect.timeline.LaneRow;
 import io.tidemark.pipeline.inspect.timeline.LaneRow.Kind;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
@@ -56,7 +56,7 @@ final class TimelineText {
                 .ifPresent(commit -> lines.add("  last commit      " + TIME.format(commit) + ", "
                         + Amounts.time(Duration.between(commit, map.at()).abs()) + " ago"));
         map.damage().forEach(damage -> lines.add("  DAMAGED          " + Printable.of(damage)));
-        map.doubts().forEach(doubt -> lines.add("  not known        " + Printable.of(doubt)));
+        map.doubts().forEach(doubt -> lines.add("  not known        " + Printable.of(doubt.toString())));
         return lines;
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.Destruction;
@@ -28,7 +29,7 @@ public record AuditReport(
         String location,
         @Json.Inline @Nullable Failed failed,
         List<OfSystem> systems) {
-    record Failed(String error, int exitCode) {}
+    record Failed(@Message String error, int exitCode) {}
 
     static AuditReport of(AuditedRepository audited, @Nullable KeyName name) {
         Throwable failure = audited.failure();
@@ -50,7 +51,7 @@ public record AuditReport(
             List<Labelled> backups,
             List<OfWal> wal,
             List<OfChange> keyChanges,
-            List<String> notKnown,
+            @Message List<String> notKnown,
             @Json.IfPresent @Nullable Destroying destroying) {
         static OfSystem of(AuditedSystem system, @Nullable KeyName name) {
             return new OfSystem(
@@ -86,7 +87,7 @@ public record AuditReport(
             boolean internalKeysKept,
             Map<String, OfKey> principal,
             List<String> leftOver,
-            @Json.IfPresent @Nullable String problem) {
+            @Json.IfPresent @Message @Nullable String problem) {
         static OfCapture of(AuditedSystem.Capture one) {
             Map<String, OfKey> principal = new TreeMap<>();
             one.principals().forEach((file, key) -> principal.put(file, OfKey.of(key)));

@@ -1,17 +1,16 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.Destruction;
 import io.tidemark.pipeline.inspect.keys.KeyName;
-import io.tidemark.pipeline.json.Json;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,19 +49,18 @@ final class KeysAuditCommand implements Verb {
     public ExitCode run(CommandContext context) {
         Collection<ClusterSettings> clusters = clusters(context);
         KeyName said = key == null ? null : name(key);
-        ProgressLine progress = new ProgressLine("keys audit", context.console(), context.clock(), context.cpu());
+        ProgressLine progress = new ProgressLine(
+                "keys audit", context.console(), context.clock(), context.site().cpu());
         List<AuditedRepository> looks = progress.shownDuring(() -> clusters.stream()
                 .flatMap(cluster -> context.configuration().repositories(chosen).stream()
-                        .map(repository -> new KeysOperation(context, cluster).audit(repository, progress)))
+                        .map(repository -> new KeysOperation(context.site(), cluster).audit(repository, progress)))
                 .toList());
         KeyName name = said == null ? null : said.lookedForIn(systems(looks));
         if (json) {
             for (AuditedRepository look : looks) {
-                context.console().use(look.hints());
-                context.console().out().println(Json.of(AuditReport.of(look, name)));
+                context.console().with(look::hints).out().json(AuditReport.of(look, name));
             }
         } else {
-            context.hintAtNamedCluster();
             new KeysAuditText(looks, name).lines().forEach(context.console().text()::println);
         }
         return code(looks, name);

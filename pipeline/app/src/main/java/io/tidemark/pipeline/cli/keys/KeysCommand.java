@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.keys;
 
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.engine.text.Printable;
 import picocli.CommandLine.Command;
 
 /** The command {@code keys}: everything about the keyset of a cluster. */
@@ -25,7 +25,8 @@ public final class KeysCommand {
      * error, because it exists from then on, even if the command fails later.
      */
     public static void createMissingKeys(CommandContext context) {
-        context.keys()
+        context.site()
+                .keys()
                 .create(made -> context.console()
                         .err()
                         .println("made " + Printable.of(made.key().described()) + " at provider \""

@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.keyset.KeysetPruning;
-import java.io.PrintStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,9 +36,9 @@ final class KeysPruneCommand implements Verb {
             throw new UsageError("keys prune: either --yes or --dry-run");
         }
         KeysetPruning.Pruned pruned =
-                new KeysOperation(context, context.cluster()).prune(yes ? RunMode.APPLY : RunMode.DRY_RUN);
+                new KeysOperation(context.site(), context.cluster()).prune(yes ? RunMode.APPLY : RunMode.DRY_RUN);
         if (json) {
-            context.console().out().println(Json.of(new Result(yes, pruned)));
+            context.console().out().json(new Result(yes, pruned));
         } else {
             print(
                     yes
@@ -52,7 +52,7 @@ final class KeysPruneCommand implements Verb {
         return ExitCode.DONE;
     }
 
-    private void print(PrintStream out, KeysetPruning.Pruned pruned) {
+    private void print(Output out, KeysetPruning.Pruned pruned) {
         if (pruned.deletions().isEmpty()) {
             out.println("nothing to prune: generation " + pruned.kept() + " is the only one");
             return;

@@ -1,20 +1,21 @@
 package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.crypto.keyset.Generation;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -51,7 +52,7 @@ final class KeysRecipientsCommand implements Verb {
         if (withoutRecoveryKey && !apply) {
             throw new UsageError("--without-recovery-key: only with --apply");
         }
-        KeysOperation keys = new KeysOperation(context, context.cluster());
+        KeysOperation keys = new KeysOperation(context.site(), context.cluster());
         if (apply) {
             return RotationText.tell(
                     context.console(),
@@ -61,7 +62,7 @@ final class KeysRecipientsCommand implements Verb {
         List<@Nullable Throwable> failures = new ArrayList<>();
         keys.standings((root, standings) -> {
             if (json) {
-                context.console().out().println(Json.of(result(root, standings)));
+                context.console().out().json(result(root, standings));
             } else {
                 print(context.console().text(), root, standings);
             }
@@ -75,7 +76,7 @@ final class KeysRecipientsCommand implements Verb {
                 .orElse(ExitCode.DONE);
     }
 
-    private static void print(PrintStream out, KeysetStatus root, List<RecipientStanding> standings) {
+    private static void print(Output out, KeysetStatus root, List<RecipientStanding> standings) {
         out.println("repository \"" + root.name() + "\"  " + Printable.of(root.location()));
         Throwable failure = root.failure();
         if (failure != null) {
@@ -117,14 +118,14 @@ final class KeysRecipientsCommand implements Verb {
             int used,
             List<OpenedBy> generations,
             List<Configured> configured,
-            @Json.IfPresent @Nullable String error) {}
+            @Json.IfPresent @Message @Nullable String error) {}
 
     private record OpenedBy(int generation, List<ShownRecipient> recipients) {}
 
     private record Configured(
             String recipient,
             Object standing,
-            @Json.IfPresent @Nullable String error) {}
+            @Json.IfPresent @Message @Nullable String error) {}
 
     private static Result result(KeysetStatus root, List<RecipientStanding> standings) {
         List<OpenedBy> generations = new ArrayList<>();

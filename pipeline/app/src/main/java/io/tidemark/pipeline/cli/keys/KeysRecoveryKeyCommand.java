@@ -3,15 +3,14 @@ package io.tidemark.pipeline.cli.keys;
 import static io.tidemark.pipeline.control.Await.await;
 
 import com.google.gson.annotations.SerializedName;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.config.SecretReference;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ final class KeysRecoveryKeyCommand implements Verb {
                 context.console().out(),
                 await(Mono.using(
                                 this::secret,
-                                secret -> new RecoveryKeyPair(context.random(), context.files())
+                                secret -> new RecoveryKeyPair(context.site().random(), context.files())
                                         .make(file, passphrase == null ? null : secret),
                                 secret -> Arrays.fill(secret, '\0'))
                         .subscribeOn(context.files())));
@@ -81,13 +80,13 @@ final class KeysRecoveryKeyCommand implements Verb {
             @SerializedName("public") Path publicFile,
             String pem) {}
 
-    private void print(PrintStream console, RecoveryKeyPair.Made made) {
+    private void print(Output console, RecoveryKeyPair.Made made) {
         if (json) {
-            console.println(Json.of(new Result(
+            console.json(new Result(
                     made.publicKey().id(),
                     made.privateFile(),
                     made.publicFile(),
-                    made.publicKey().toPem())));
+                    made.publicKey().toPem()));
             return;
         }
         console.println("recovery key " + made.publicKey().id());
@@ -95,6 +94,6 @@ final class KeysRecoveryKeyCommand implements Verb {
                 + "  (move it to a safe: it decrypts everything)");
         console.println("public key    " + Printable.of(made.publicFile().toString())
                 + "  (keys.recipients: - { recovery: FILE })");
-        console.print(made.publicKey().toPem());
+        console.verbatim().print(made.publicKey().toPem());
     }
 }

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
 import picocli.CommandLine.Command;
@@ -31,7 +31,7 @@ final class KeysRotateCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        KeysOperation keys = new KeysOperation(context, context.cluster());
+        KeysOperation keys = new KeysOperation(context.site(), context.cluster());
         if (createKeys) {
             KeysCommand.createMissingKeys(context);
         }

@@ -2,17 +2,18 @@ package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
-import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -33,14 +34,14 @@ public final class KeysStatusCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        List<KeysetStatus> roots = new KeysOperation(context, context.cluster()).status();
+        List<KeysetStatus> roots = new KeysOperation(context.site(), context.cluster()).status();
         int newest = roots.stream().mapToInt(KeysetStatus::used).max().orElse(0);
         ExitCode worst = ExitCode.DONE;
         for (KeysetStatus root : roots) {
             if (json) {
                 context.console()
                         .out()
-                        .println(Json.of(new Result(
+                        .json(new Result(
                                 root.name(),
                                 root.location(),
                                 root.uuid(),
@@ -50,7 +51,7 @@ public final class KeysStatusCommand implements Verb {
                                 root.generations().stream()
                                         .map(KeysStatusCommand::shown)
                                         .toList(),
-                                message(root.failure()))));
+                                message(root.failure())));
             } else {
                 print(context.console().out(), root, newest);
             }
@@ -71,7 +72,7 @@ public final class KeysStatusCommand implements Verb {
         return bad ? ExitCode.INTEGRITY : ExitCode.DONE;
     }
 
-    private static void print(PrintStream out, KeysetStatus root, int newest) {
+    private static void print(Output out, KeysetStatus root, int newest) {
         out.println("repository \"" + root.name() + "\"  " + Printable.of(root.location()));
         if (root.uuid() != null) {
             out.println("  cluster     " + root.uuid());
@@ -119,7 +120,7 @@ public final class KeysStatusCommand implements Verb {
             int used,
             int remembered,
             List<Shown> generations,
-            @Json.IfPresent @Nullable String error) {}
+            @Json.IfPresent @Message @Nullable String error) {}
 
     private record Shown(
             int generation,
@@ -128,7 +129,7 @@ public final class KeysStatusCommand implements Verb {
 
     private record Opened(int keys, Instant created, String commitment, List<ShownRecipient> recipients) {}
 
-    private record Unusable(String problem, String what) {}
+    private record Unusable(@Message String problem, String what) {}
 
     private static Shown shown(GenerationStatus status) {
         Generation generation = status.generation();

@@ -11,7 +11,7 @@ import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.init.InitReport;
@@ -208,11 +208,11 @@ public final class RecoverySheet {
                 + (key.check() == null ? "" : ", check value " + key.check());
     }
 
-    public static String json(InitReport report) {
-        return Json.of(new Sheet(
+    public static Record json(InitReport report) {
+        return new Sheet(
                 report,
                 "cluster." + report.cluster() + ".root=" + report.root(),
-                ShownRecipient.of(report.recipients())));
+                ShownRecipient.of(report.recipients()));
     }
 
     private record Sheet(@Json.Inline InitReport report, String setting, List<ShownRecipient> recipients) {}

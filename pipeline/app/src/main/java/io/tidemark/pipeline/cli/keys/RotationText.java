@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
-import java.io.PrintStream;
 import java.util.List;
 
 /** Writes the report of {@code keys rotate} and {@code keys recipients --apply}. */
@@ -16,14 +16,14 @@ final class RotationText {
 
     static ExitCode tell(Console console, boolean json, RotationReport report) {
         if (json) {
-            console.out().println(Json.of(new Result(report, ShownRecipient.of(report.recipients()))));
+            console.out().json(new Result(report, ShownRecipient.of(report.recipients())));
         } else {
             print(console.report(!report.behind().isEmpty() ? Weight.NEEDS_A_PERSON : Weight.GOOD), report);
         }
         return report.behind().isEmpty() ? ExitCode.DONE : ExitCode.STORE;
     }
 
-    private static void print(PrintStream out, RotationReport report) {
+    private static void print(Output out, RotationReport report) {
         switch (report.outcome()) {
             case ROTATED ->
                 out.println("keyset generation " + report.generation() + " made: " + Plural.of(report.keys(), "key")

@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +36,7 @@ record KmipChange(
 
     void print(Console console, boolean json) {
         if (json) {
-            console.out().println(Json.of(this));
+            console.out().json(this);
         } else if (outcome == Outcome.PLANNED) {
             console.text().println("to be " + change + ": " + before.described());
             consequences.forEach(line -> console.text().println("  " + line));

@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.extras.kmip.DecodedMessage;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.BufferedInputStream;
@@ -10,7 +11,6 @@ import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -57,7 +57,7 @@ final class KmipDecodeCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         DecodedMessage decoded = DecodedMessage.of(input(context.workingDirectory()));
-        PrintStream out = context.console().out();
+        Output out = context.console().out();
         if (json) {
             out.println(
                     reencode
@@ -66,7 +66,7 @@ final class KmipDecodeCommand implements Verb {
         } else if (reencode) {
             out.println(decoded.reencoded());
         } else {
-            out.print(decoded.tree());
+            out.verbatim().print(decoded.tree());
         }
         return ExitCode.DONE;
     }

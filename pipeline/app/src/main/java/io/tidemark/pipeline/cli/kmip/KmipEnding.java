@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.kmip;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
 import io.tidemark.pipeline.extras.kmip.RecipientKeys;
 import io.tidemark.pipeline.failure.UsageError;
@@ -53,7 +53,7 @@ final class KmipEnding {
         KmipService service = server.service(context);
         Entry entry = await(new KeyLookup(service).one(choice));
         RecipientKeys recipients = new RecipientKeys(service, entry, command);
-        recipients.requireNone(context.configuration().keys(), context::kmip);
+        recipients.requireNone(context.configuration().keys(), context.site()::kmip);
         if (!unused) {
             recipients.requireNotLeftOver();
         }

@@ -1,17 +1,16 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.extras.kmip.KeyFetch;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.How;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.Shown;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.EnumWord;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
-import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.kmip.KeyRisk;
-import java.io.PrintStream;
+import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -60,9 +59,9 @@ final class KmipFetchText {
                 Objects.toString(shown.checkValue(), null),
                 perils.stream().map(EnumWord::of).toList(),
                 file);
-        PrintStream out = context.console().out();
+        Output out = context.console().out();
         if (json) {
-            out.println(Json.of(report));
+            out.json(report);
             return ExitCode.DONE;
         }
         report.key().print(out);

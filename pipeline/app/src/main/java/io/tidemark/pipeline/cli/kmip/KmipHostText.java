@@ -6,11 +6,11 @@ import io.tidemark.kmip.message.Operation;
 import io.tidemark.kmip.message.ProtocolVersion;
 import io.tidemark.kmip.message.operation.Query;
 import io.tidemark.kmip.tls.CertificateFacts;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Found;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Host;
 import io.tidemark.pipeline.host.EnumWord;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -34,7 +34,7 @@ final class KmipHostText {
         this.now = now;
     }
 
-    void print(PrintStream out, boolean detail) {
+    void print(Output out, boolean detail) {
         Found found = host.found();
         KmipException failure = host.failure();
         if (found != null) {
@@ -83,7 +83,7 @@ final class KmipHostText {
                 : failure.code();
     }
 
-    private void details(PrintStream out, Found found) {
+    private void details(Output out, Found found) {
         HostReport report = found.report();
         Query.Answer answer = found.answer();
         term(out, "address", report.address());
@@ -110,7 +110,7 @@ final class KmipHostText {
                         + milliseconds(report.firstAnswer()));
     }
 
-    private static void term(PrintStream out, String term, String text) {
+    private static void term(Output out, String term, String text) {
         out.println("        " + term + " ".repeat(TERM - term.length()) + Printable.of(text));
     }
 

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.kmip.message.attribute.ObjectType;
 import io.tidemark.kmip.message.attribute.State;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ record KmipKey(
                 key.id().toString());
     }
 
-    void print(PrintStream out) {
+    void print(Output out) {
         line(out, "identifier", shownId);
         line(out, "name", allNames());
         line(out, "type", KmipWords.of(type));
@@ -43,7 +43,7 @@ record KmipKey(
         }
     }
 
-    static void line(PrintStream out, String what, String value) {
+    static void line(Output out, String what, String value) {
         out.println(what + " ".repeat(Math.max(1, 13 - what.length())) + Printable.of(value));
     }
 

@@ -4,17 +4,16 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.kmip.message.attribute.ObjectType;
 import io.tidemark.kmip.message.attribute.State;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Criteria;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Hits;
 import io.tidemark.pipeline.keys.kmip.KmipService;
-import java.io.PrintStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -80,7 +79,7 @@ final class KmipLocateCommand implements Verb {
                 hits.completeness() == Hits.Completeness.PERHAPS_MORE,
                 hits.ours());
         if (json) {
-            context.console().out().println(Json.of(report));
+            context.console().out().json(report);
         } else {
             print(context.console().out(), report);
         }
@@ -89,7 +88,7 @@ final class KmipLocateCommand implements Verb {
 
     private record Report(String provider, List<KmipKey> keys, boolean perhapsMore, String askedAs) {}
 
-    private static void print(PrintStream out, Report report) {
+    private static void print(Output out, Report report) {
         if (report.keys().isEmpty()) {
             out.println("no key was found that belongs to " + report.askedAs());
             out.println("servers do not show keys of another owner: was the key made with this certificate?");

@@ -1,15 +1,14 @@
 package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.kmip.UniqueIdentifier;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Made;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Mode;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Then;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KmipService;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -64,15 +63,14 @@ final class KmipMadeText {
             List<String> othersOfThatName) {}
 
     ExitCode tell(CommandContext context, KmipService service, Made made) {
-        PrintStream out = context.console().out();
+        Output out = context.console().out();
         KmipKey key = made.entry() == null ? null : KmipKey.of(made.entry());
         String checkValue = Objects.toString(made.checkValue(), null);
         ExitCode code = made.twins().isEmpty() ? ExitCode.DONE : ExitCode.KEYS;
         if (json) {
             List<String> twins =
                     made.twins().stream().map(UniqueIdentifier::value).toList();
-            out.println(
-                    Json.of(new Report(service.provider(), key != null, name(), made.bits(), key, checkValue, twins)));
+            out.json(new Report(service.provider(), key != null, name(), made.bits(), key, checkValue, twins));
             return code;
         }
         if (key == null) {

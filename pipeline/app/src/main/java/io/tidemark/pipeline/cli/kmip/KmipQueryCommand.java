@@ -1,12 +1,11 @@
 package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.kmip.client.KmipHost;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Host;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.time.Instant;
 import picocli.CommandLine.Command;
@@ -45,7 +44,7 @@ final class KmipQueryCommand implements Verb {
             Host host = diagnosis.ask(address);
             Instant now = context.clock().instant();
             if (json) {
-                context.console().out().println(Json.of(KmipHostReport.of(host, now)));
+                context.console().out().json(KmipHostReport.of(host, now));
             } else {
                 new KmipHostText(host, now).print(context.console().out(), detail);
             }

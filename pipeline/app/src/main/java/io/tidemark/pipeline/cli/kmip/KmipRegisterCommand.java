@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.crypto.keyset.KeyFile;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.kmip.GivenKey;
 import io.tidemark.pipeline.extras.kmip.KeyCreation;
 import io.tidemark.pipeline.failure.UsageError;

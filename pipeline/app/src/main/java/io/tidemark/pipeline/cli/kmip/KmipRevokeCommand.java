@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.kmip.message.operation.Revoke;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.config.KeyProviderSettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
@@ -29,7 +29,7 @@ final class KmipServerOption {
                 .toList();
         return switch (those.size()) {
             case 0 -> throw none(all);
-            case 1 -> context.kmip(those.get(0));
+            case 1 -> context.site().kmip(those.get(0));
             default ->
                 throw new UsageError(
                         "several key services are configured: "

@@ -1,14 +1,15 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.CopyOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
@@ -16,7 +17,6 @@ import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.CopyReport;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.sinks.decorator.Meter;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,10 +71,11 @@ public final class CopyCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         Share share = shard == null ? Share.WHOLE : share(shard);
-        CopyOperation operation = new CopyOperation(context, context.cluster());
+        CopyOperation operation = new CopyOperation(context.site(), context.cluster());
         RepositorySettings target =
                 context.configuration().repositories(List.of(to)).get(0);
-        ProgressLine progress = new ProgressLine("copy", context.console(), context.clock(), context.cpu());
+        ProgressLine progress = new ProgressLine(
+                "copy", context.console(), context.clock(), context.site().cpu());
         List<RepositorySettings> sources = sources(context, target);
         return told(
                 context,
@@ -111,9 +112,11 @@ public final class CopyCommand implements Verb {
 
     private ExitCode told(CommandContext context, CopyReport report) {
         if (json) {
-            context.console().out().println(Json.of(new Result(report, dryRun, context.requests())));
+            context.console()
+                    .out()
+                    .json(new Result(report, dryRun, context.site().requests()));
         } else {
-            PrintStream lines = dryRun
+            Output lines = dryRun
                     ? context.console().out()
                     : context.console().report(report.problemCount() > 0 ? Weight.NEEDS_A_PERSON : Weight.GOOD);
             text(report).forEach(lines::println);

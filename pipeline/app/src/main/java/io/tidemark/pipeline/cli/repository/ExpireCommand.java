@@ -4,29 +4,28 @@ import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.check.health.Health;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.RetentionRules;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ShownCommand;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport.Standing;
-import io.tidemark.pipeline.maintenance.retention.RetentionProof;
+import io.tidemark.pipeline.maintenance.retention.Objection;
 import io.tidemark.sinks.StoreException;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -106,7 +105,7 @@ public final class ExpireCommand implements Verb {
         if (unwanted != null && !labels.isEmpty()) {
             throw new UsageError("a label to expire excludes --undo, --hold and --release");
         }
-        ExpireOperation expire = new ExpireOperation(context, context.cluster());
+        ExpireOperation expire = new ExpireOperation(context.site(), context.cluster());
         List<RepositorySettings> repositories = context.configuration().repositories(chosen);
         if (!labels.isEmpty()) {
             return hold(context, expire, repositories, label(labels.get(0)));
@@ -153,11 +152,12 @@ public final class ExpireCommand implements Verb {
     }
 
     private static String wayOut(CommandContext context, ExpiryReport report, ExpiryReport.Outcome backup) {
-        return switch (backup.reasons().get(0)) {
-            case RetentionProof.HELD -> ShownCommand.of("expire", "--release", backup.label()) + " ends the hold";
-            case RetentionProof.WINDOW_NEEDS_IT -> shorterWindow(context, report.repository());
-            default -> "`tidemark backup` takes a newer one";
-        };
+        if (backup.objection() == Objection.HELD) {
+            return ShownCommand.of("expire", "--release", backup.label()) + " ends the hold";
+        }
+        return backup.objection() == Objection.WINDOW_NEEDS_IT
+                ? shorterWindow(context, report.repository())
+                : "`tidemark backup` takes a newer one";
     }
 
     private static String shorterWindow(CommandContext context, String repository) {
@@ -172,7 +172,10 @@ public final class ExpireCommand implements Verb {
 
     /** The rules alone seldom free anything on a disk that has filled under them. */
     private static void tellIfStillFull(CommandContext context, RepositorySettings repository) {
-        awaitOptional(context.store(context.cluster(), repository).space().onErrorComplete(StoreException.class))
+        awaitOptional(context.site()
+                        .store(context.cluster(), repository)
+                        .space()
+                        .onErrorComplete(StoreException.class))
                 .filter(space -> space.freeBytes() < Health.LEAST_FREE_BYTES)
                 .ifPresent(space -> context.console()
                         .remark("repository \"" + repository.name() + "\" has only " + Amounts.size(space.freeBytes())
@@ -279,8 +282,12 @@ public final class ExpireCommand implements Verb {
 
     private void print(CommandContext context, Record report, List<String> text, boolean needsAPerson) {
         Console console = context.console();
-        PrintStream out =
+        Output out =
                 json || dryRun ? console.out() : console.report(needsAPerson ? Weight.NEEDS_A_PERSON : Weight.GOOD);
-        (json ? List.of(Json.of(report)) : text).forEach(out::println);
+        if (json) {
+            out.json(report);
+        } else {
+            text.forEach(out::println);
+        }
     }
 }

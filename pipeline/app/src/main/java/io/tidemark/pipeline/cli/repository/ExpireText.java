@@ -2,9 +2,10 @@ package io.tidemark.pipeline.cli.repository;
 
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Expired;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
@@ -91,7 +92,7 @@ public final class ExpireText {
                 .toList();
     }
 
-    private record NotExpired(String repository, String error) {}
+    private record NotExpired(String repository, @Message String error) {}
 
     private static String line(Outcome backup) {
         Instant until = backup.until();

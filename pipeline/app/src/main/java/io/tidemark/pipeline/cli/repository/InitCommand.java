@@ -3,21 +3,21 @@ package io.tidemark.pipeline.cli.repository;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.keyset.KeyFile;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.KeysCommand;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
-import java.io.PrintStream;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,8 +67,8 @@ public final class InitCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        InitOperation init = new InitOperation(context, context.cluster());
-        PrintStream out = context.console().out();
+        InitOperation init = new InitOperation(context.site(), context.cluster());
+        Output out = context.console().out();
         if (!newRoot) {
             init.requirePlaces();
         }
@@ -85,9 +85,10 @@ public final class InitCommand implements Verb {
                     }
                     warnOfWeakKeyFiles(context);
                 });
-        (json ? List.of(RecoverySheet.json(report)) : RecoverySheet.lines(report, context.effective()))
-                .forEach(out::println);
-        if (!json) {
+        if (json) {
+            out.json(RecoverySheet.json(report));
+        } else {
+            RecoverySheet.lines(report, context.effective()).forEach(out::println);
             RecoverySheet.rootLines(report).forEach(out::println);
         }
         for (RepositorySettings repository : context.configuration().repositories(List.of())) {
@@ -102,7 +103,7 @@ public final class InitCommand implements Verb {
 
     /** Warns of a key file that is weaker than its owner thinks, because before a repository exists the key is easy to change. */
     private static void warnOfWeakKeyFiles(CommandContext context) {
-        for (var wanted : context.keys().wanted()) {
+        for (var wanted : context.site().keys().wanted()) {
             if (wanted.provider() instanceof FileKeyProvider) {
                 // An unreadable key is reported when it is used.
                 try (FetchedKey key = awaitOptional(

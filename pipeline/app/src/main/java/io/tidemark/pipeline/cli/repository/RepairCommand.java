@@ -1,19 +1,18 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.RepairOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.repair.RepairReport;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,15 +53,19 @@ public final class RepairCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         Duration age = DurationOption.read("--older-than", olderThan);
-        RepairOperation repair = new RepairOperation(context, context.cluster());
+        RepairOperation repair = new RepairOperation(context.site(), context.cluster());
         long refused = 0;
         for (RepositorySettings settings : context.configuration().repositories(chosen)) {
             RepairOperation.Repaired done = repair.run(settings, age, dryRun ? RunMode.DRY_RUN : RunMode.APPLY);
             refused += done.refusedCount();
-            PrintStream out = json || dryRun
+            Output out = json || dryRun
                     ? context.console().out()
                     : context.console().report(done.refusedCount() > 0 ? Weight.NEEDS_A_PERSON : Weight.GOOD);
-            (json ? List.of(Json.of(done)) : text(done.report())).forEach(out::println);
+            if (json) {
+                out.json(done);
+            } else {
+                text(done.report()).forEach(out::println);
+            }
         }
         return told(refused);
     }

@@ -1,22 +1,21 @@
 package io.tidemark.pipeline.cli.repository;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
 import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation.Verified;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.maintenance.verify.VerifyRequest;
-import java.io.PrintStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -91,7 +90,6 @@ public final class VerifyCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         if (backup != null && !BackupLabel.isValid(backup)) {
-            context.hintAtNamedCluster();
             throw new UsageError("not a backup label: \"" + Printable.of(backup) + "\"", "`tidemark info` lists them");
         }
         if (quick && (deep || maxTime != null)) {
@@ -108,23 +106,26 @@ public final class VerifyCommand implements Verb {
                 repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO,
                 deep ? VerifyRequest.Digests.ALL : quick ? VerifyRequest.Digests.NONE : VerifyRequest.Digests.SAMPLED);
         List<RepositorySettings> repositories = context.configuration().repositories(asOf.apply(context, chosen));
-        if (repair && context.asOf().isPresent()) {
+        if (repair && context.site().asOf().isPresent()) {
             throw new UsageError(
                     "--repair cannot be used with --repository-as-of: an earlier state of a bucket can only be read");
         }
-        VerifyOperation operation = new VerifyOperation(context, context.cluster());
-        ProgressLine progress = new ProgressLine("verify", context.console(), context.clock(), context.cpu());
+        VerifyOperation operation = new VerifyOperation(context.site(), context.cluster());
+        ProgressLine progress = new ProgressLine(
+                "verify", context.console(), context.clock(), context.site().cpu());
         List<Verified> all = progress.shownDuring(() -> operation.run(repositories, wish, progress));
         RuntimeException fault = VerifyOperation.fault(all);
         boolean isRoutine = fault == null
                 && all.stream()
                         .flatMap(one -> one.systems().stream())
                         .allMatch(system -> system.repaired().isEmpty());
-        PrintStream out = json
+        Output out = json
                 ? context.console().out()
                 : context.console().report(isRoutine ? Weight.GOOD : Weight.NEEDS_A_PERSON);
         all.forEach(
-                one -> (json ? List.of(Json.of(VerifyText.json(one))) : VerifyText.lines(one)).forEach(out::println));
+                json
+                        ? one -> out.json(VerifyText.json(one))
+                        : one -> VerifyText.lines(one).forEach(out::println));
         if (fault != null) {
             throw fault;
         }

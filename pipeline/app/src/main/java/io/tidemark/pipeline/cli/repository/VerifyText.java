@@ -6,9 +6,10 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.info.ShownDamage;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
 import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation.Verified;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.gaps.LostPeriod;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.verify.VerifyReport;
@@ -40,10 +41,10 @@ final class VerifyText {
             List<BackupLabel> damagedBackups,
             List<LostPeriod> lost,
             List<String> repaired,
-            List<String> notRepaired,
+            @Message List<String> notRepaired,
             List<RuntimeException> notChecked,
             boolean recorded,
-            @Json.IfPresent @Nullable String notRecorded,
+            @Json.IfPresent @Message @Nullable String notRecorded,
             boolean quick) {}
 
     static OfRepository json(Verified verified) {

@@ -3,12 +3,12 @@ package io.tidemark.pipeline.cli.restore;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.inspect.before.Candidates;
-import java.io.PrintStream;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** Lists the transactions that may be the DELETE or the UPDATE of {@code --before}, and lets a person choose one. */
 public final class CandidateQuestion implements Candidates.Choice {
 
-    private final PrintStream err;
+    private final Output err;
     private final @Nullable Confirmation person;
 
     /** @param person null if nobody may be asked */
-    CandidateQuestion(PrintStream err, @Nullable Confirmation person) {
+    CandidateQuestion(Output err, @Nullable Confirmation person) {
         this.err = err;
         this.person = person;
     }

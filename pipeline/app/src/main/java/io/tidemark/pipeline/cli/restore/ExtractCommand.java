@@ -1,19 +1,20 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
@@ -21,7 +22,6 @@ import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.TableExport;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -147,7 +147,7 @@ public final class ExtractCommand implements Verb {
         try (RestoreOperation operation = asked.operation(context)) {
             ScratchOptions.Aim aim = asked.aim(context, operation, named);
             ExtractOperation.Extracted done = new ExtractOperation(
-                            context, operation, rules, asked.audience(context), scope)
+                            context.site(), operation, rules, asked.audience(context), scope)
                     .run(
                             inDatabase(aim, context.console()),
                             export,
@@ -156,8 +156,8 @@ public final class ExtractCommand implements Verb {
             if (asked.json) {
                 context.console()
                         .out()
-                        .println(Json.of(new Result(
-                                done, aim.point() == null ? null : new TurningPointText(aim.point()).report())));
+                        .json(new Result(
+                                done, aim.point() == null ? null : new TurningPointText(aim.point()).report()));
             } else {
                 print(done.exported(), context.cluster(), context.console().report(Weight.GOOD));
                 if (!done.otherTables().isEmpty()) {
@@ -205,7 +205,7 @@ public final class ExtractCommand implements Verb {
         return request;
     }
 
-    private static void print(TableExport.Exported done, ClusterSettings cluster, PrintStream report) {
+    private static void print(TableExport.Exported done, ClusterSettings cluster, Output report) {
         String file = ShellWord.of(done.file());
         String table = done.tables().get(0);
         report.println(Printable.of("extracted   " + done.rows() + (done.rows() == 1 ? " row of " : " rows of ") + table

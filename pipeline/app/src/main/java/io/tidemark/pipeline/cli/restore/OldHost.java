@@ -4,14 +4,13 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.text.TargetTime;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.Confirmation;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.adoption.RestoredServer;
 import io.tidemark.pipeline.extras.setup.LocalServer;
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
@@ -48,15 +47,6 @@ record OldHost(CommandContext context, RestorePlan plan) {
         }
         return Files.exists(directory.resolve("recovery.signal"))
                 && Files.exists(directory.resolve("global/pg_control"));
-    }
-
-    /** The advice for lost keys ends with a command, which knows only the options that {@code --take-over} stands for. */
-    static KeysFailed keepingTheOption(KeysFailed lacking) {
-        return lacking.hint()
-                .filter(hint -> hint.endsWith("--create-principal-key"))
-                .map(hint -> new KeysFailed(
-                        lacking.reason(), String.valueOf(lacking.getMessage()), hint + " --take-over", lacking))
-                .orElse(lacking);
     }
 
     /** Fails if a primary of this cluster runs on this host. Returns a sentence about the last sign of the old host. */

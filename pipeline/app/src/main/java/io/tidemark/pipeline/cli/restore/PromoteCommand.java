@@ -1,14 +1,13 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.engine.operation.promotion.Promotion;
-import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
+import io.tidemark.pipeline.engine.text.Printable;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -61,13 +60,17 @@ public final class PromoteCommand implements Verb {
                 force,
                 prepareOnly,
                 DurationOption.read("--timeout", timeout));
-        Promotion.Result result =
-                new Promotion(context, order, line -> context.console().err().println(Printable.of(line))).run();
+        Promotion.Result result = new Promotion(
+                        context.site(),
+                        context.cluster(),
+                        order,
+                        line -> context.console().err().println(Printable.of(line)))
+                .run();
         if (json) {
-            context.console().out().println(Json.of(result));
+            context.console().out().json(result);
             return ExitCode.DONE;
         }
-        PrintStream out = context.console().text();
+        Output out = context.console().text();
         out.println((result.promoted() ? "promoted  at " : "ready     at ")
                 + result.replayed()
                 + (result.givenUp().isEmpty() ? ", with every commit of the required repositories" : ""));

@@ -1,25 +1,24 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation;
 import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation.Rehearsed;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.Amcheck;
 import io.tidemark.pipeline.restore.scratch.CheckResult;
 import io.tidemark.pipeline.restore.scratch.SqlCheck;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +89,7 @@ public final class RehearseCommand implements Verb {
         }
         try (RestoreOperation operation = asked.operation(context)) {
             RestoreRequest request = asked.aim(context, operation, databases).request();
-            Rehearsed done = new RehearseOperation(context, operation, rules, asked.audience(context))
+            Rehearsed done = new RehearseOperation(context.site(), operation, rules, asked.audience(context))
                     .run(
                             withoutPrincipalKeys
                                     ? request.with(request.destination().keys().with(KeyChoice.Origins.LOST))
@@ -98,7 +97,7 @@ public final class RehearseCommand implements Verb {
                             checks,
                             keep ? RehearseOperation.Afterwards.KEEP : RehearseOperation.Afterwards.REMOVE);
             if (asked.json) {
-                context.console().out().println(Json.of(done));
+                context.console().out().json(done);
             } else {
                 print(done, context.console().verbatim());
             }
@@ -150,7 +149,7 @@ public final class RehearseCommand implements Verb {
                 + (done.recorded().isEmpty()
                         ? "; nothing was recorded"
                         : "; recorded in repository " + String.join(", ", done.recorded())));
-        PrintStream report = console.report(done.rehearsal().passed() ? Weight.GOOD : Weight.NEEDS_A_PERSON);
+        Output report = console.report(done.rehearsal().passed() ? Weight.GOOD : Weight.NEEDS_A_PERSON);
         lines.forEach(line -> report.println(Printable.of(line)));
         RehearseOperation.KeptCopy kept = done.kept();
         if (kept != null) {

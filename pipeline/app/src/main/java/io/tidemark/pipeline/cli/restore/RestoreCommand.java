@@ -2,20 +2,21 @@ package io.tidemark.pipeline.cli.restore;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.CarriedConfiguration;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.json.Json;
@@ -26,13 +27,13 @@ import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
 import io.tidemark.pipeline.restore.time.TimeReader;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -42,7 +43,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The command {@code restore}: prints the plan, and then makes a data directory in which PostgreSQL can start. */
 @Command(
@@ -121,6 +124,11 @@ public final class RestoreCommand implements Verb {
     @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
+    /** Null if another command runs this one. */
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
     /** Read by the thread of a signal. */
     private volatile boolean replaying;
 
@@ -143,15 +151,18 @@ public final class RestoreCommand implements Verb {
         }
         RestoreRequest request = asked.request(
                 context.workingDirectory(), times, context.cluster().dataDirectory());
+        request = request.typedAs(typed(request));
 
         ServerStart start = starting.of(context, request, startCommand());
         RootExpectation expected = root == null ? null : expectation(root);
-        List<String> configuration =
-                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
         UndoneStatement statement = asked.before(times);
         TargetOptions.remarkOn(statement, context.console());
         try (RestoreOperation operation = new RestoreOperation(
-                context, asOf.apply(context, repositories), expected, configuration, creation.keysOf(request))) {
+                context.site(),
+                context.cluster(),
+                asOf.apply(context, repositories),
+                expected,
+                creation.keysOf(request))) {
             TurningPoint point = statement == null
                     ? null
                     : operation.turningPoint(
@@ -161,9 +172,8 @@ public final class RestoreCommand implements Verb {
             RestorePlan plan = operation.plan(
                     point == null ? following(context, operation, request) : RestoreOperation.before(point, request));
             plan = starting.noted(context, plan);
-            // At the end of the WAL, the origin itself has the invalid database, and the plan only notes it.
-            if (!allowInvalidDatabase && plan.request().goal().target().kind() != RecoveryTarget.Kind.LATEST) {
-                plan.draft().stop().requireValidDatabases();
+            if (!allowInvalidDatabase) {
+                plan.requireValidDatabases();
             }
             TurningPointText before = point == null ? null : new TurningPointText(point);
             if (statement != null && point != null) {
@@ -189,7 +199,7 @@ public final class RestoreCommand implements Verb {
             } else if (json) {
                 context.console()
                         .out()
-                        .println(Json.of(new Result(
+                        .json(new Result(
                                 PlanReport.of(plan),
                                 report(before),
                                 estimate,
@@ -197,20 +207,31 @@ public final class RestoreCommand implements Verb {
                                 null,
                                 null,
                                 null,
-                                null)));
+                                null));
             } else {
                 print(plan, before, estimate, context.console().text());
                 Optional.ofNullable(signs).ifPresent(context.console().text()::println);
             }
-        } catch (KeysFailed lacking) {
-            throw takeOver ? OldHost.keepingTheOption(lacking) : lacking;
         }
         return ExitCode.DONE;
     }
 
+    /** A time such as "2 hours ago" would be another one at the next try, so it is replaced by the moment that it means now. */
+    private OwnCommand typed(RestoreRequest request) {
+        if (spec == null) {
+            return OwnCommand.NONE;
+        }
+        OwnCommand typed =
+                new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
+        return request.goal().target() instanceof RecoveryTarget.Time target
+                        && !String.valueOf(asked.target.time).matches("[0-9]{4}-.*")
+                ? typed.with(new OwnCommand.Option("--time", target.time().toString()))
+                : typed;
+    }
+
     private RestoreRequest following(CommandContext context, RestoreOperation operation, RestoreRequest request) {
         StandbyOptions.refuseIf(
-                request.destination().standby() != null && context.asOf().isPresent(),
+                request.destination().standby() != null && context.site().asOf().isPresent(),
                 "--repository-as-of",
                 "a standby needs the WAL that comes later, and must archive once it is promoted");
         String primary = request.destination().standby() == null
@@ -250,7 +271,7 @@ public final class RestoreCommand implements Verb {
             boolean executed,
             @Json.IfPresent @Nullable String start,
             @Json.IfPresent @Nullable Double seconds,
-            @Json.IfPresent @Nullable List<String> remarks,
+            @Json.IfPresent @Message @Nullable List<String> remarks,
             @Json.IfPresent ServerStart.@Nullable Started started) {}
 
     private static TurningPointText.@Nullable Report report(@Nullable TurningPointText before) {
@@ -264,7 +285,7 @@ public final class RestoreCommand implements Verb {
             @Nullable TurningPointText before,
             @Nullable TimeEstimate estimate) {
         if (before != null && !yes) {
-            PrintStream err = context.console().err();
+            Output err = context.console().err();
             print(plan, null, estimate, err);
             // printed last, because the question is about these lines
             before.lines(ZoneId.systemDefault()).forEach(line -> err.println(Printable.of(line)));
@@ -281,7 +302,8 @@ public final class RestoreCommand implements Verb {
             @Nullable TurningPointText before,
             @Nullable TimeEstimate estimate,
             @Nullable ServerStart start) {
-        ProgressLine progress = new ProgressLine("restore", context.console(), context.clock(), context.cpu());
+        ProgressLine progress = new ProgressLine(
+                "restore", context.console(), context.clock(), context.site().cpu());
         Instant begun = context.clock().instant();
         Restore.Done done = progress.shownDuring(() -> operation.run(plan, progress, anew -> {
             if (!json) {
@@ -300,19 +322,19 @@ public final class RestoreCommand implements Verb {
         replaying = start != null;
         ServerStart.Started started = start == null ? null : StartOptions.run(start, done.plan(), context);
         String command = startCommand().of(done.plan());
-        PrintStream report = context.console().report(Weight.GOOD);
+        Output report = context.console().report(Weight.GOOD);
         if (json) {
             context.console()
                     .out()
-                    .println(Json.of(new Result(
+                    .json(new Result(
                             PlanReport.of(done.plan()),
                             report(before),
                             estimate,
                             /* executed= */ true,
                             command,
                             took.toMillis() / 1000.0,
-                            done.remarks(),
-                            started)));
+                            Note.texts(done.remarks()),
+                            started));
         } else if (started != null) {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
             if (takeOver) {
@@ -330,7 +352,7 @@ public final class RestoreCommand implements Verb {
     }
 
     private void print(
-            RestorePlan plan, @Nullable TurningPointText before, @Nullable TimeEstimate estimate, PrintStream out) {
+            RestorePlan plan, @Nullable TurningPointText before, @Nullable TimeEstimate estimate, Output out) {
         if (before != null) {
             before.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
         }
@@ -368,13 +390,12 @@ public final class RestoreCommand implements Verb {
                 .report(Weight.GOOD)
                 .println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
                         + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
-        (verbose ? done.remarks() : PlanText.news(plan, done.remarks()))
-                .stream()
-                        .filter(remark -> !plan.notes().contains(remark))
-                        .distinct()
-                        .forEach(remark -> context.console()
-                                .report(Weight.NEEDS_A_PERSON)
-                                .println(Printable.of("note        " + remark)));
+        done.remarks().stream()
+                .filter(remark -> verbose || !remark.isRoutine())
+                .map(Note::text)
+                .distinct()
+                .forEach(remark ->
+                        context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
     }
 
     private static StartCommand startCommand() {

@@ -1,26 +1,26 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.CarriedConfiguration;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.Audience;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.ServerProcess;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
 import io.tidemark.pipeline.restore.time.TimeReader;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
@@ -96,10 +96,11 @@ final class ScratchOptions {
 
     RestoreOperation operation(CommandContext context) {
         return new RestoreOperation(
-                context,
+                context.site(),
+                context.cluster(),
                 asOf.apply(context, repositories),
                 root == null ? null : RestoreCommand.expectation(root),
-                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory()));
+                List.of());
     }
 
     /** Reads the target, and searches the WAL for the statement of {@code --before}. */
@@ -154,7 +155,7 @@ final class ScratchOptions {
             public void planned(RestorePlan plan) {
                 if (!json) {
                     context.console().erase();
-                    PrintStream out = context.console().report(Weight.GOOD);
+                    Output out = context.console().report(Weight.GOOD);
                     out.println(Printable.of(
                             "target      " + plan.request().goal().target().describe(ZoneId.systemDefault())
                                     + (plan.request().goal().inclusion() == RecoveryGoal.Inclusion.EXCLUSIVE
@@ -172,18 +173,16 @@ final class ScratchOptions {
                             .map(Printable::of)
                             .ifPresent(out::println);
                 }
-                // These notes say what the copy lacks. The others are about a server that stays.
-                Stream.of(
-                                plan.notes().stream().filter(note -> note.startsWith("a repository was left out")),
-                                plan.draft().notes().stream(),
-                                plan.draft().stop().notes().stream())
-                        .flatMap(notes -> notes)
+                plan.notes().stream()
+                        .filter(note -> note.kind() == Note.Kind.DATA)
+                        .map(Note::text)
                         .forEach(this::remark);
             }
 
             @Override
             public <T> T during(String step, Function<Progress, T> work) {
-                ProgressLine progress = new ProgressLine(step, context.console(), context.clock(), context.cpu());
+                ProgressLine progress = new ProgressLine(
+                        step, context.console(), context.clock(), context.site().cpu());
                 return progress.shownDuring(() -> work.apply(progress));
             }
 

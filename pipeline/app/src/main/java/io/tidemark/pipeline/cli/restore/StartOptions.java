@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -95,14 +95,15 @@ final class StartOptions {
 
     /** Returns the plan with notes on the server that will run, with or without {@code --start}. */
     RestorePlan noted(CommandContext context, RestorePlan plan) {
-        return HostNeeds.noted(plan, programs(context), context.cpu());
+        return HostNeeds.noted(plan, programs(context), context.site().cpu());
     }
 
     /** Starts the server, and shows the progress of its recovery. */
     static ServerStart.Started run(ServerStart start, RestorePlan plan, CommandContext context) {
-        ProgressLine progress = new ProgressLine("replay", context.console(), context.clock(), context.cpu());
+        ProgressLine progress = new ProgressLine(
+                "replay", context.console(), context.clock(), context.site().cpu());
         ServerStart.Access access = new ServerStart.Access(
-                context.postgres(), Objects.toString(context.cluster().connection(), ""), System.getenv());
+                context.site().postgres(), Objects.toString(context.cluster().connection(), ""), System.getenv());
         return progress.shownDuring(
                 () -> start.run(plan, new RecoveryWatch(plan, context.clock(), context.files()), access, progress));
     }

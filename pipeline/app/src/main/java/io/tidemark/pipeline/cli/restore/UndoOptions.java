@@ -3,15 +3,15 @@ package io.tidemark.pipeline.cli.restore;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.UndoOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
@@ -70,7 +70,8 @@ final class UndoOptions {
             ScratchOptions.Aim aim = asked.aim(context, operation, databases, UndoneStatement.Remedy.UNDO_SCRIPT);
             RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
             TurningPoint point = aim.point();
-            UndoOperation.Undone done = new UndoOperation(context, operation, rules, asked.audience(context), scope)
+            UndoOperation.Undone done = new UndoOperation(
+                            context.site(), operation, rules, asked.audience(context), scope)
                     .run(
                             request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
                             request.goal().target() instanceof RecoveryTarget.Transaction named
@@ -81,8 +82,7 @@ final class UndoOptions {
             if (asked.json) {
                 context.console()
                         .out()
-                        .println(
-                                Json.of(new Result(done, point == null ? null : new TurningPointText(point).report())));
+                        .json(new Result(done, point == null ? null : new TurningPointText(point).report()));
             } else {
                 lines(done.written(), context.cluster())
                         .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));

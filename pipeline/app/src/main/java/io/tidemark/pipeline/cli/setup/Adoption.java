@@ -5,13 +5,13 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.adoption.AdoptedInstallation;
 import io.tidemark.pipeline.extras.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.extras.adoption.AdoptionSources;
@@ -81,12 +81,12 @@ final class Adoption {
             awaitDone(Confirmation.at(context).ask("setup", "Adopt the repository?", UNDONE));
         }
         goOnWithout(missingFiles(installation(trust)));
-        installation(trust).makeKeys(context.random());
+        installation(trust).makeKeys(context.site().random());
         Set<String> away = new HashSet<>();
         goOnWithout(unreachable(installation(trust), away));
         away.addAll(leftOut);
         AdoptedInstallation reachable = new AdoptedInstallation(from, trust, away);
-        reachable.makeKeys(context.random());
+        reachable.makeKeys(context.site().random());
         admitThisHost(reachable);
         AdoptedInstallation taken = installation(trust);
         taken.write();
@@ -158,7 +158,7 @@ final class Adoption {
             String part = "repository." + repository.name();
             try {
                 if (!away.contains(part)) {
-                    var unused = await(trying.hasMarker(trying.cluster(), repository));
+                    var unused = await(trying.site().hasMarker(trying.cluster(), repository));
                 }
             } catch (TidemarkException | StoreException failure) {
                 if (repository.required()) {
@@ -205,8 +205,8 @@ final class Adoption {
             goOnWithout(admission.losingAccess(installation.ownProvider().orElse(null), leftOut));
         }
         if (!opening.configuration().repositories(List.of()).stream()
-                .allMatch(one -> await(opening.hasMarker(opening.cluster(), one)))) {
-            InitOperation init = new InitOperation(opening, opening.cluster());
+                .allMatch(one -> await(opening.site().hasMarker(opening.cluster(), one)))) {
+            InitOperation init = new InitOperation(opening.site(), opening.cluster());
             try {
                 init.requirePlaces();
             } catch (RefusedForSafety notMounted) {

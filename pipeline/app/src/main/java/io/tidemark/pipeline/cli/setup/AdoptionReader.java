@@ -4,11 +4,11 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.report.NewestSettings;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.extras.adoption.AdoptionSources;
@@ -92,9 +92,9 @@ final class AdoptionReader {
                         typed,
                         newest.settings(),
                         newest.format(),
-                        reading.keys().publicHalfOfRecoveryKey().orElse(null),
+                        reading.site().keys().publicHalfOfRecoveryKey().orElse(null),
                         recoveryIds(reading, cluster),
-                        context.engine().environment()),
+                        context.site().engine().environment()),
                 newest,
                 opening);
     }
@@ -140,7 +140,7 @@ final class AdoptionReader {
     private static NewestSettings newest(CommandContext reading, ClusterSettings cluster, LocalServer server) {
         RepositorySettings first =
                 reading.configuration().repositories(List.of()).get(0);
-        try (Repository repository = await(reading.open(cluster, first))) {
+        try (Repository repository = await(reading.site().open(cluster, first))) {
             SetupSteps.requireAdmitted(reading, first, server);
             return NewestSettings.in(repository);
         }
@@ -153,7 +153,7 @@ final class AdoptionReader {
     }
 
     private static List<String> recoveryIds(CommandContext reading, ClusterSettings cluster) {
-        return new KeysOperation(reading, cluster)
+        return new KeysOperation(reading.site(), cluster)
                 .status().stream()
                         .flatMap(status -> status.recipients().stream())
                         .filter(RecoveryRecipient.class::isInstance)

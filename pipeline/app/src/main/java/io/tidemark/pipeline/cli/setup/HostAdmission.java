@@ -5,9 +5,9 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.crypto.keyset.FileRecipient;
 import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -30,7 +30,7 @@ record HostAdmission(CommandContext context) {
     /** Returns why each provider of a recipient does not give its key, by the name of its settings. */
     Map<String, String> failingProviders() {
         Map<String, String> why = new LinkedHashMap<>();
-        for (ConfiguredKeys.WantedKey wanted : context.keys().wanted()) {
+        for (ConfiguredKeys.WantedKey wanted : context.site().keys().wanted()) {
             try {
                 if (wanted.wrapper() == null) {
                     await(wanted.provider().fetch(wanted.key())).close();
@@ -51,13 +51,13 @@ record HostAdmission(CommandContext context) {
     boolean isRecipient() {
         List<KeysetStatus> known = statuses();
         return !known.isEmpty()
-                && context.keys().recipients().stream()
+                && context.site().keys().recipients().stream()
                         .filter(choice -> choice.use() == RecipientChoice.Use.DAILY)
                         .allMatch(choice -> known.stream().allMatch(status -> opens(choice, status.recipients())));
     }
 
     private List<KeysetStatus> statuses() {
-        return new KeysOperation(context, context.cluster())
+        return new KeysOperation(context.site(), context.cluster())
                 .status().stream().filter(status -> status.failure() == null).toList();
     }
 
@@ -72,7 +72,7 @@ record HostAdmission(CommandContext context) {
      * @param ownProvider the provider of this host's key file; null if it has none
      */
     Map<String, String> losingAccess(@Nullable String ownProvider, Set<String> leftOut) {
-        List<RecipientChoice> configured = context.keys().recipients();
+        List<RecipientChoice> configured = context.site().keys().recipients();
         List<Recipient> present = statuses().stream()
                 .max(Comparator.comparingInt(KeysetStatus::used))
                 .map(KeysetStatus::recipients)
@@ -99,7 +99,7 @@ record HostAdmission(CommandContext context) {
 
     /** Makes a generation for the configured recipients, and returns its number. */
     int admit() {
-        return new KeysOperation(context, context.cluster())
+        return new KeysOperation(context.site(), context.cluster())
                 .changeRecipients(Initialise.RecoveryKey.WAIVED)
                 .generation();
     }

@@ -5,8 +5,8 @@ import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
@@ -118,7 +118,7 @@ record ServerChoice(
     private Optional<ServerFacts> reach(String conninfo, Path data) {
         try {
             PostgresConnection session =
-                    await(context.postgres().connect(context.connection(conninfo), SessionMode.SQL));
+                    await(context.site().postgres().connect(context.site().connection(conninfo), SessionMode.SQL));
             try {
                 String found = await(session.query("SELECT system_identifier FROM pg_catalog.pg_control_system()"))
                         .single()

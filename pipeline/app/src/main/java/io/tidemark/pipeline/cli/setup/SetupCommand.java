@@ -5,11 +5,11 @@ import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
@@ -159,7 +159,7 @@ public final class SetupCommand implements Verb {
         if (!mayGoOn(context)) {
             return ExitCode.DONE;
         }
-        installation.makeKeys(privateKey, context.random(), context.files());
+        installation.makeKeys(privateKey, context.site().random(), context.files());
         InitReport made = steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED);
         installation.write(made.root());
         steps.printSheet(made);

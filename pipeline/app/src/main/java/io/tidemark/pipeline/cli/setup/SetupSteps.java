@@ -11,7 +11,9 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Concern;
@@ -21,11 +23,10 @@ import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.setup.ArchiveSettings;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
@@ -41,7 +42,6 @@ import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class SetupSteps {
     private final LocalServer server;
     private final ArchiveSettings settings;
     private final Map<String, String> changes;
-    private final PrintStream out;
+    private final Output out;
 
     /** When setup takes a backup. */
     enum Backup {
@@ -105,15 +105,16 @@ final class SetupSteps {
 
     /** Returns a context with this text as its configuration. Variables of the shell are left out, because the server does not have them. */
     static CommandContext with(CommandContext context, EffectiveConfiguration.Text text, List<String> set) {
-        return context.with(
-                ConfigurationReader.readAgain(text, set, Map.of(), context.workingDirectory()),
-                Occasion.COMMAND,
-                context.events());
+        return context.with(context.site()
+                .with(
+                        ConfigurationReader.readAgain(text, set, Map.of(), context.workingDirectory()),
+                        Occasion.COMMAND,
+                        context.site().events()));
     }
 
     private <T> T inSession(Function<PostgresConnection, T> steps) {
-        PostgresConnection session =
-                await(context.postgres().connect(context.connection(server.connection()), SessionMode.SQL));
+        PostgresConnection session = await(
+                context.site().postgres().connect(context.site().connection(server.connection()), SessionMode.SQL));
         try {
             return steps.apply(session);
         } finally {
@@ -166,10 +167,10 @@ final class SetupSteps {
     /** Fails unless a repository belongs to this server's system. */
     static void requireAdmitted(CommandContext context, RepositorySettings repository, LocalServer server) {
         awaitDone(Systems.requireAdmitted(
-                context.store(context.cluster(), repository),
+                context.site().store(context.cluster(), repository),
                 DataDirectorySystem.read(server.dataDirectory()).orElseThrow(),
                 DataDirectorySystem.postgres(server.dataDirectory()),
-                context.open(context.cluster(), repository)));
+                context.site().open(context.cluster(), repository)));
     }
 
     private SystemIdentifier system() {
@@ -181,7 +182,7 @@ final class SetupSteps {
     }
 
     boolean hasRepository() {
-        return repositories().stream().allMatch(one -> await(context.hasMarker(cluster, one)));
+        return repositories().stream().allMatch(one -> await(context.site().hasMarker(cluster, one)));
     }
 
     /** @param installation null if the configuration exists */
@@ -262,7 +263,7 @@ final class SetupSteps {
     }
 
     InitReport makeRepository(InitAdmission.Mode mode, Initialise.RecoveryKey recoveryKey) {
-        InitOperation init = new InitOperation(context, cluster);
+        InitOperation init = new InitOperation(context.site(), cluster);
         init.requirePlaces();
         repositoryDirectories().forEach(NewInstallation::makeDirectory);
         return init.run(mode, recoveryKey, () -> {});
@@ -364,12 +365,13 @@ final class SetupSteps {
 
     private boolean hasBackup() {
 
-        try (Repository repository = await(context.open(cluster, repositories().get(0)))) {
+        try (Repository repository =
+                await(context.site().open(cluster, repositories().get(0)))) {
             return !new Inventory(repository, system()).unexpired().isEmpty();
         }
     }
 
     private String command(ShownCommand command) {
-        return context.hints(cluster.name()).line(command);
+        return context.site().hints(cluster.name()).line(command);
     }
 }

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.cli.tde;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.PassedOn;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.wrapper.ArchiveWrapper;
 import io.tidemark.pipeline.extras.wrapper.CommandEnded;
 import picocli.CommandLine.Command;
@@ -30,7 +30,7 @@ final class TdeArchiveDecryptCommand implements Verb {
                 options.command(),
                 options.plaintext(context),
                 context.files(),
-                context.events());
+                context.site().events());
         try {
             awaitDone(wrapper.run(options.file(context)));
         } catch (CommandEnded ended) {

@@ -3,16 +3,16 @@ package io.tidemark.pipeline.cli.tde;
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.tde.ProviderChange;
 import io.tidemark.pipeline.extras.tde.ProviderChange.Request;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -81,7 +81,7 @@ final class TdeChangeProviderCommand implements Verb {
         Request request = new Request(database, name, type(), options());
         ProviderChange change = ProviderChange.plan(data, request);
         Map<String, CheckValue> proven =
-                withoutProof ? Map.of() : change.prove(context.principalKeys(StandIns.of(Map.of()), data));
+                withoutProof ? Map.of() : change.prove(context.site().principalKeys(StandIns.of(Map.of()), data));
         if (!dryRun) {
             change.write();
         }
@@ -114,7 +114,7 @@ final class TdeChangeProviderCommand implements Verb {
         return given;
     }
 
-    private void print(PrintStream out, ProviderChange change, Map<String, CheckValue> proven) {
+    private void print(Output out, ProviderChange change, Map<String, CheckValue> proven) {
         out.println(Printable.of("was  " + text(change.before())));
         out.println(Printable.of((dryRun ? "to be  " : "now  ") + text(change.after())));
         proven.forEach((key, check) -> out.println(

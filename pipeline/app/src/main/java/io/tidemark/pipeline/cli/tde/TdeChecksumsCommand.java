@@ -3,16 +3,15 @@ package io.tidemark.pipeline.cli.tde;
 import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.tde.RelationCheck;
 import io.tidemark.pipeline.extras.tde.RelationReport;
 import io.tidemark.pipeline.extras.tde.RelationReport.Fault;
 import io.tidemark.pipeline.extras.tde.RelationReport.Kind;
-import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ final class TdeChecksumsCommand implements Verb {
                                 context,
                                 context.workingDirectory().resolve(pgTde).normalize())));
         if (json) {
-            context.console().out().println(Json.of(report));
+            context.console().out().json(report);
         } else {
             print(context.console().out(), report);
         }
@@ -75,7 +74,7 @@ final class TdeChecksumsCommand implements Verb {
                 : ExitCode.INTEGRITY;
     }
 
-    private static void print(PrintStream out, RelationReport report) {
+    private static void print(Output out, RelationReport report) {
         report.faults().forEach(fault -> out.println(Printable.of(fault.file() + ": " + text(fault))));
         if (report.faults().size() < report.filesWithFaults()) {
             out.println("and " + (report.filesWithFaults() - report.faults().size()) + " more files");

@@ -4,9 +4,9 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.RelationOpening;
 import io.tidemark.pipeline.extras.tde.RelationOpening.Form;
 import io.tidemark.pipeline.failure.UsageError;

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.cli.tde;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.WalConversion.Coverage;
 import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
 import picocli.CommandLine.Command;

@@ -2,17 +2,16 @@ package io.tidemark.pipeline.cli.tde;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.extras.tde.KeyReport.KeyFile;
 import io.tidemark.pipeline.extras.tde.KeyReport.Range;
-import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -36,10 +35,10 @@ final class TdeKeysCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return report.tell(context, json ? (out, found) -> out.println(Json.of(found)) : TdeKeysCommand::print);
+        return report.tell(context, json ? (out, found) -> out.json(found) : TdeKeysCommand::print);
     }
 
-    private static void print(PrintStream out, KeyReport report) {
+    private static void print(Output out, KeyReport report) {
         TextTable files = new TextTable("FILE", "FOR", "PRINCIPAL KEY", "PROVIDER", "CHECK VALUE", "HOLDS");
         Map<String, String> closed = new LinkedHashMap<>();
         for (KeyFile file : report.files()) {

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.extras.tde.KeyDirectory;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
@@ -37,7 +37,7 @@ final class TdeKeysOption {
 
     PrincipalKeys principals(CommandContext context, @Nullable Path dataDirectory) {
         prepare(context);
-        return context.principalKeys(standIns(context.workingDirectory()), dataDirectory);
+        return context.site().principalKeys(standIns(context.workingDirectory()), dataDirectory);
     }
 
     /** Call this before the configuration is read. Only {@code --key-provider} cannot do without it. */

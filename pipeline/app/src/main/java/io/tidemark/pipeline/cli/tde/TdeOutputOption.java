@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.extras.tde.Destination;
 import io.tidemark.pipeline.failure.UsageError;
 import picocli.CommandLine.Option;
@@ -18,11 +18,13 @@ final class TdeOutputOption {
     Destination destination(CommandContext context) {
         if (!output.equals("-")) {
             return Destination.newFile(
-                    context.workingDirectory().resolve(output).normalize(), context.random(), context.files());
+                    context.workingDirectory().resolve(output).normalize(),
+                    context.site().random(),
+                    context.files());
         }
         if (context.console().outIsTerminal()) {
             throw new UsageError("the output is binary data, and standard output is a terminal", "--output FILE");
         }
-        return Destination.stream(context.console().out(), context.files());
+        return Destination.stream(context.console().out().verbatim(), context.files());
     }
 }

@@ -1,14 +1,13 @@
 package io.tidemark.pipeline.cli.tde;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.extras.tde.KeyReport.Provider;
-import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -36,12 +35,10 @@ final class TdeProvidersCommand implements Verb {
     public ExitCode run(CommandContext context) {
         return report.tell(
                 context,
-                json
-                        ? (out, found) -> out.println(Json.of(Map.of("providers", found.providers())))
-                        : TdeProvidersCommand::print);
+                json ? (out, found) -> out.json(Map.of("providers", found.providers())) : TdeProvidersCommand::print);
     }
 
-    private static void print(PrintStream out, KeyReport report) {
+    private static void print(Output out, KeyReport report) {
         TextTable table = new TextTable("PROVIDER", "FOR", "TYPE", "OPTIONS", "KEYS IN USE");
         for (Provider provider : report.providers()) {
             table.row(

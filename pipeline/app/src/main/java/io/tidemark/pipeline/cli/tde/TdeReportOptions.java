@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.tde;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.failure.FailureKind;
-import java.io.PrintStream;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -18,7 +18,7 @@ final class TdeReportOptions {
     TdeKeysOption keys = new TdeKeysOption();
 
     /** @param teller prints the report */
-    ExitCode tell(CommandContext context, BiConsumer<PrintStream, KeyReport> teller) {
+    ExitCode tell(CommandContext context, BiConsumer<Output, KeyReport> teller) {
         KeyReport report = keys.directory(
                         context, context.workingDirectory().resolve(directory).normalize())
                 .report();

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.cli.tde;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.wrapper.RestoreWrapper;
 import io.tidemark.pipeline.extras.wrapper.RestoreWrapper.Answer;
 import picocli.CommandLine.Command;
@@ -27,9 +27,9 @@ final class TdeRestoreEncryptCommand implements Verb {
                 options.conversion(context),
                 options.command(),
                 options.plaintext(context),
-                context.random(),
+                context.site().random(),
                 context.files(),
-                context.events());
+                context.site().events());
         return await(wrapper.run(options.file(context))) == Answer.RESTORED ? ExitCode.DONE : ExitCode.ABSENT;
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.tde.WalConversion;
 import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
 import io.tidemark.pipeline.failure.UsageError;

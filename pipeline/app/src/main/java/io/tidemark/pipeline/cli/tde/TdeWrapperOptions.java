@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.extras.tde.WalConversion;
 import io.tidemark.pipeline.extras.wrapper.Plaintext;
 import io.tidemark.pipeline.extras.wrapper.RequestedFile;

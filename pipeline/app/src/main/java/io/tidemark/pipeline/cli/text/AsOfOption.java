@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.text;
 
 import io.tidemark.pipeline.catalog.text.UtcTime;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.engine.EarlierRepository;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.time.TimeReader;
@@ -40,7 +40,7 @@ public final class AsOfOption {
                     "give a time before the objects were deleted");
         }
         List<String> buckets = EarlierRepository.buckets(context.configuration(), chosen);
-        context.readAsOf(moment);
+        context.site().readAsOf(moment);
         return buckets;
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -36,7 +36,9 @@ public final class Confirmation {
     public static Confirmation at(CommandContext context) {
         boolean somebody = context.console().errIsTerminal() && Console.isTerminal(0);
         return new Confirmation(
-                context.console().err(), somebody ? new FileInputStream(FileDescriptor.in) : null, context.files());
+                context.console().err().verbatim(),
+                somebody ? new FileInputStream(FileDescriptor.in) : null,
+                context.files());
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import org.jspecify.annotations.Nullable;

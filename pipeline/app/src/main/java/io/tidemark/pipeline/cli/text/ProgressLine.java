@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.event.Progress;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Severity;

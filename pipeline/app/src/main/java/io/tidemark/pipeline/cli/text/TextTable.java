@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.engine.console.Printable;
-import java.io.PrintStream;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.engine.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,7 +24,7 @@ public final class TextTable {
         rows.add(printable);
     }
 
-    public void print(PrintStream out) {
+    public void print(Output out) {
         lines().forEach(out::println);
     }
 

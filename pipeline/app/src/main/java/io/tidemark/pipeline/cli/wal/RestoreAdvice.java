@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;

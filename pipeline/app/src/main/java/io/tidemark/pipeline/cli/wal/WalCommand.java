@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +27,6 @@ public final class WalCommand {
         SystemIdentifier wanted =
                 system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
         return new WalQueryOperation(
-                context, context.cluster(), context.configuration().repositories(chosen), wanted);
+                context.site(), context.cluster(), context.configuration().repositories(chosen), wanted);
     }
 }

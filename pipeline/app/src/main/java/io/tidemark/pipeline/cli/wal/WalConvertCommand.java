@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.engine.operation.upkeep.ConvertOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.convert.ConvertReport;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -42,7 +42,7 @@ final class WalConvertCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         List<ConvertReport> reports = new ArrayList<>();
-        new ConvertOperation(context, context.cluster())
+        new ConvertOperation(context.site(), context.cluster())
                 .run(context.configuration().repositories(chosen), dryRun ? RunMode.DRY_RUN : RunMode.APPLY, report -> {
                     print(context, report);
                     reports.add(report);
@@ -74,10 +74,10 @@ final class WalConvertCommand implements Verb {
 
     private void print(CommandContext context, ConvertReport report) {
         if (json) {
-            context.console().out().println(Json.of(new Shown(report, dryRun)));
+            context.console().out().json(new Shown(report, dryRun));
         } else {
             boolean isLeft = report.problemCount() + report.closedCount() > 0;
-            PrintStream lines = dryRun
+            Output lines = dryRun
                     ? context.console().out()
                     : context.console().report(isLeft ? Weight.NEEDS_A_PERSON : Weight.GOOD);
             text(report).forEach(lines::println);

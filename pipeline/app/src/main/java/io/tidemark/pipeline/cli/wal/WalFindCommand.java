@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import java.time.ZoneId;
@@ -53,7 +53,7 @@ final class WalFindCommand implements Verb {
                 .find(query, failure -> context.console().err().println(ErrorText.of(failure)));
         WalFindText text = new WalFindText(answer, query, context.options(), ZoneId.systemDefault());
         if (json) {
-            context.console().out().println(text.json());
+            context.console().out().json(text.json());
         } else {
             text.print(context.console().out(), context.console().verbatim().out());
         }

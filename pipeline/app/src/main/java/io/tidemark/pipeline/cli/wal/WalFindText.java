@@ -4,18 +4,19 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.catalog.rows.CommittedRows;
 import io.tidemark.pipeline.catalog.rows.TableRows;
 import io.tidemark.pipeline.catalog.text.TargetTime;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
 import io.tidemark.pipeline.inspect.find.TableChange;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.RowChange;
-import java.io.PrintStream;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class WalFindText {
     }
 
     /** @param verbatim for the lines with names that the user has chosen */
-    void print(PrintStream out, PrintStream verbatim) {
+    void print(Output out, Output verbatim) {
         if (answer.found().isNothing()) {
             verbatim.println("found no " + Printable.of(sought));
         } else {
@@ -146,18 +147,18 @@ final class WalFindText {
             @Json.Inline LogSearch.Reach reach,
             List<Object> events,
             List<String> restore,
-            List<String> notes) {}
+            @Message List<String> notes) {}
 
-    String json() {
+    Record json() {
         List<Object> events = new ArrayList<>();
         answer.found().events().forEach(event -> events.add(event.shown()));
         answer.found().transactions().forEach(one -> events.add(one.shown()));
         answer.found().changes().forEach(change -> events.add(change.shown()));
-        return Json.of(new Shown(
+        return new Shown(
                 answer.repository(),
                 answer.reach(),
                 events,
                 advice.stream().map(RestoreAdvice::command).toList(),
-                answer.found().notes()));
+                answer.found().notes());
     }
 }

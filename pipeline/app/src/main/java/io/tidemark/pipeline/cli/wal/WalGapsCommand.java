@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Console.Weight;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.gaps.GapReport;
-import io.tidemark.pipeline.json.Json;
-import java.io.PrintStream;
 import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ final class WalGapsCommand implements Verb {
                 .reduce(ExitCode.DONE, ExitCode::first);
     }
 
-    private record Failed(String repository, String error, int exitCode) {}
+    private record Failed(String repository, @Message String error, int exitCode) {}
 
     /** @param ifBlocked the exit code if no restore can reach the newest moment */
     private ExitCode shown(CommandContext context, Answer<GapReport> answer, ExitCode ifBlocked) {
@@ -67,8 +67,7 @@ final class WalGapsCommand implements Verb {
             if (json) {
                 context.console()
                         .out()
-                        .println(Json.of(
-                                new Failed(repository.name(), String.valueOf(failure.getMessage()), code.number())));
+                        .json(new Failed(repository.name(), String.valueOf(failure.getMessage()), code.number()));
             } else {
                 context.console().err().println(ErrorText.of(failure));
             }
@@ -78,9 +77,9 @@ final class WalGapsCommand implements Verb {
         boolean isBlocked = report != null && report.blocking() != null;
         WalGapsText text = new WalGapsText(repository.name(), report, ZoneId.systemDefault());
         if (json) {
-            context.console().out().println(text.json());
+            context.console().out().json(text.json());
         } else {
-            PrintStream out = context.console().report(isBlocked ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+            Output out = context.console().report(isBlocked ? Weight.NEEDS_A_PERSON : Weight.GOOD);
             text.lines().forEach(line -> out.println(Printable.of(line)));
         }
         return isBlocked ? ifBlocked : ExitCode.DONE;

@@ -111,14 +111,12 @@ final class WalGapsText {
         }
     }
 
-    String json() {
-        return Json.of(
-                report == null
-                        ? new Shown(repository, List.of(), null)
-                        : new Shown(
-                                repository,
-                                report.gaps().stream().map(ShownGap::of).toList(),
-                                new Totals(
-                                        report.system(), report.more(), report.closed(), report.blocking() == null)));
+    Record json() {
+        return report == null
+                ? new Shown(repository, List.of(), null)
+                : new Shown(
+                        repository,
+                        report.gaps().stream().map(ShownGap::of).toList(),
+                        new Totals(report.system(), report.more(), report.closed(), report.blocking() == null));
     }
 }

@@ -3,19 +3,19 @@ package io.tidemark.pipeline.cli.wal;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.GiveUpOperation;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -51,9 +51,9 @@ final class WalGiveUpCommand implements Verb {
         ClusterSettings cluster = context.cluster();
         // This refuses a name that is not configured.
         var unused = context.configuration().repositories(without);
-        PrintStream out = context.console().text();
+        Output out = context.console().text();
         try {
-            GiveUpOperation operation = new GiveUpOperation(context, cluster);
+            GiveUpOperation operation = new GiveUpOperation(context.site(), cluster);
             List<WalSegmentName> segments = operation.segments();
             out.println(
                     segments.isEmpty()
@@ -85,7 +85,7 @@ final class WalGiveUpCommand implements Verb {
         }
     }
 
-    private static void print(PrintStream out, GiveUpOperation.Result result) {
+    private static void print(Output out, GiveUpOperation.Result result) {
         result.lacking()
                 .forEach((name, why) -> out.println("lacking   repository \"" + name + "\": "
                         + Printable.of(why.lines().findFirst().orElse(""))));

@@ -3,22 +3,21 @@ package io.tidemark.pipeline.cli.wal;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.wal.LogSegment;
 import io.tidemark.pipeline.inspect.wal.RecordFilter;
 import io.tidemark.pipeline.inspect.wal.RecordStatistics;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -107,7 +106,6 @@ final class WalInspectCommand implements Verb {
                     filter);
         }
         if (!WalSegmentName.isName(segment)) {
-            context.hintAtNamedCluster();
             throw new UsageError(
                     "'" + Printable.of(segment) + "' is not the name of a WAL segment, which has 24 hexadecimal digits",
                     "`tidemark info` lists them; the path of a file needs a slash: ./" + Printable.of(segment));
@@ -133,16 +131,16 @@ final class WalInspectCommand implements Verb {
 
     private Consumer<WalRecord> printing(CommandContext context) {
         if (json) {
-            return record -> context.console().out().println(WalRecordText.json(record));
+            return record -> context.console().out().json(WalRecordText.json(record));
         }
         context.console().out().println(WalRecordText.heading());
-        PrintStream verbatim = context.console().verbatim().out();
+        Output verbatim = context.console().verbatim().out();
         return record -> verbatim.println(WalRecordText.line(record));
     }
 
     private void print(CommandContext context, RecordStatistics sums) {
         if (json) {
-            sums.lines().forEach(line -> context.console().out().println(Json.of(line)));
+            sums.lines().forEach(line -> context.console().out().json(line));
             return;
         }
         TextTable table = new TextTable("manager", "type", "records", "bytes", "of whole pages");

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.BlockReference;
 import io.tidemark.pipeline.wal.WalRecord;
@@ -59,7 +59,7 @@ final class WalRecordText {
 
     private record Block(String relation, String fork, long block, boolean image) {}
 
-    static String json(WalRecord record) {
+    static Record json(WalRecord record) {
         List<Block> blocks = record.blocks().stream()
                 .map(block -> new Block(
                         block.relation().toString(),
@@ -67,7 +67,7 @@ final class WalRecordText {
                         block.block(),
                         block.image() != null))
                 .toList();
-        return Json.of(new Shown(
+        return new Shown(
                 record.start().lsn(),
                 record.end(),
                 record.previous(),
@@ -78,7 +78,7 @@ final class WalRecordText {
                 record.imageBytes(),
                 RecordTime.of(record).map(Object::toString).orElse(null),
                 blocks,
-                meaning(MainData.of(record))));
+                meaning(MainData.of(record)));
     }
 
     private static String description(WalRecord record) {

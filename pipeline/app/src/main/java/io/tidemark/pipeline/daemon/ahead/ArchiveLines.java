@@ -4,8 +4,8 @@ import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.MemoryBudget;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.engine.operation.WalOperations.Reach;
 import io.tidemark.pipeline.postgres.RunningServer;
@@ -28,7 +28,7 @@ public final class ArchiveLines implements Disposable {
      */
     private static final int MORE_THAN_WORKERS = 4;
 
-    private final CommandContext context;
+    private final Site site;
     private final MemoryBudget memory;
     private final Archived archived;
     private final ReadyWatch watch;
@@ -52,12 +52,12 @@ public final class ArchiveLines implements Disposable {
      */
     public record Request(ClusterSettings cluster, Path dataDirectory, Path file, long caller) {}
 
-    /** @param context stores and keys of the configuration; stays open as long as these lines are used */
-    public ArchiveLines(CommandContext context, MemoryBudget memory, Archived archived) {
+    /** @param site stores and keys of the configuration; stays open as long as these lines are used */
+    public ArchiveLines(Site site, MemoryBudget memory, Archived archived) {
         this.archived = archived;
-        this.context = context;
+        this.site = site;
         this.memory = memory;
-        this.watch = new ReadyWatch(context.files());
+        this.watch = new ReadyWatch(site.files());
     }
 
     /**
@@ -75,14 +75,14 @@ public final class ArchiveLines implements Disposable {
                             ? line.pushAndGoOn(request.file())
                             : line.push(request.file());
                 })
-                .subscribeOn(context.files())
+                .subscribeOn(site.files())
                 .flatMap(pushed -> pushed);
     }
 
     private BiFunction<Path, Mono<Void>, Mono<Void>> pushing(Request request) {
         Origin origin = Origin.find(request.dataDirectory(), request.dataDirectory());
-        WalArchiver archiver = new WalOperations(context, request.cluster()).archiver(origin, Reach.REQUIRED);
-        long bytes = FileMemory.of(context.configuration(), memory.total());
+        WalArchiver archiver = new WalOperations(site, request.cluster()).archiver(origin, Reach.REQUIRED);
+        long bytes = FileMemory.of(site.configuration(), memory.total());
         return (file, turn) -> memory.with(bytes, () -> archiver.push(file, turn))
                 .doOnSuccess(stored -> WalFileName.parse(String.valueOf(file.getFileName()))
                         .ifPresent(name -> archived.tell(request.cluster(), origin.system(), name)));
@@ -103,8 +103,8 @@ public final class ArchiveLines implements Disposable {
         ArchiveLine line = new ArchiveLine(
                 request.dataDirectory(),
                 pushing(request),
-                context.configuration().limits().workers() + MORE_THAN_WORKERS,
-                context.files());
+                site.configuration().limits().workers() + MORE_THAN_WORKERS,
+                site.files());
         if (disposed) {
             line.dispose();
         }

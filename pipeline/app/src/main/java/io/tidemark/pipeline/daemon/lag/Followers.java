@@ -7,7 +7,7 @@ import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.CopyOperation;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.maintenance.copy.Copy;
@@ -24,19 +24,19 @@ import reactor.core.publisher.Mono;
  * Keeps the optional repositories of a configuration up to date. Each one copies from a required repository, at its own speed.
  */
 public final class Followers implements Disposable {
-    private final CommandContext context;
+    private final Site site;
     private final Map<Key, Follower> followers = new HashMap<>();
     private boolean disposed;
 
     private record Key(String cluster, SystemIdentifier system, String repository) {}
 
-    public Followers(CommandContext context) {
-        this.context = context;
+    public Followers(Site site) {
+        this.site = site;
     }
 
     /** Notes that every required repository has this file now. Never blocks. */
     public void archived(ClusterSettings cluster, SystemIdentifier system, WalFileName file) {
-        for (RepositorySettings repository : context.configuration().repositories(List.of())) {
+        for (RepositorySettings repository : site.configuration().repositories(List.of())) {
             if (!repository.required()) {
                 follower(cluster, system, repository).follow(part(system, file));
             }
@@ -63,8 +63,8 @@ public final class Followers implements Disposable {
                     repository.name(),
                     ObjectNames.walPrefix(system),
                     prefixes -> copied(cluster, system, repository, prefixes),
-                    context.files(),
-                    context.events(cluster));
+                    site.files(),
+                    site.events(cluster));
             if (disposed) {
                 follower.dispose();
             }
@@ -74,9 +74,9 @@ public final class Followers implements Disposable {
 
     private Mono<List<String>> copied(
             ClusterSettings cluster, SystemIdentifier system, RepositorySettings target, List<String> prefixes) {
-        Copy copy = new CopyOperation(context, cluster).copy();
+        Copy copy = new CopyOperation(site, cluster).copy();
         return Mono.usingWhen(
-                context.open(cluster, target),
+                site.open(cluster, target),
                 to -> Mono.usingWhen(
                         source(cluster),
                         from -> copy.runWal(from, to, system, prefixes)
@@ -88,7 +88,7 @@ public final class Followers implements Disposable {
 
     private void tell(ClusterSettings cluster, RepositorySettings target, CopyReport report) {
         if (report.objects() > 0) {
-            context.events(cluster)
+            site.events(cluster)
                     .report(Event.of(FollowerEvent.COPIED)
                             .with("repository", target.name())
                             .with("objects", report.objects())
@@ -99,8 +99,8 @@ public final class Followers implements Disposable {
     /** Returns the first required repository that opens. All of them have the same WAL. */
     private Mono<Repository> source(ClusterSettings cluster) {
         return Flux.fromStream(
-                        context.configuration().repositories(List.of()).stream().filter(RepositorySettings::required))
-                .transform(inTurnDelayError(repository -> context.open(cluster, repository), 1))
+                        site.configuration().repositories(List.of()).stream().filter(RepositorySettings::required))
+                .transform(inTurnDelayError(repository -> site.open(cluster, repository), 1))
                 .next();
     }
 

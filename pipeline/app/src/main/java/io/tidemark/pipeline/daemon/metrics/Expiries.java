@@ -9,7 +9,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.metrics.Standing.Expiry;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.keys.ProviderCertificates;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
@@ -40,25 +40,25 @@ final class Expiries {
     private static final String TOKEN = "token";
     private static final String OF_PG_TDE = "pg_tde ";
 
-    private final CommandContext context;
+    private final Site site;
     private final Clock clock;
     private final Map<String, Expiry> known = new ConcurrentHashMap<>();
 
-    private Expiries(CommandContext context) {
-        this.context = context;
-        this.clock = context.clock();
+    private Expiries(Site site) {
+        this.site = site;
+        this.clock = site.clock();
     }
 
     /** Returns the certificates. Asks all servers and files at each subscription, one after the other. Never fails. */
-    static Flux<Expiry> of(CommandContext context) {
-        Expiries expiries = new Expiries(context);
+    static Flux<Expiry> of(Site site) {
+        Expiries expiries = new Expiries(site);
         return expiries.remembered(() -> Flux.concat(
                 expiries.ofKmip(), expiries.ofVault(expiries::certificate), expiries.ofBuckets(), expiries.ofPgTde()));
     }
 
     /** Does the same for Vault's tokens, which are renewed within minutes or hours. */
-    static Flux<Expiry> ofTokens(CommandContext context) {
-        Expiries expiries = new Expiries(context);
+    static Flux<Expiry> ofTokens(Site site) {
+        Expiries expiries = new Expiries(site);
         return expiries.remembered(() -> expiries.ofVault(expiries::token));
     }
 
@@ -69,9 +69,9 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofKmip() {
-        return Flux.fromIterable(context.configuration().keys().providers().values())
+        return Flux.fromIterable(site.configuration().keys().providers().values())
                 .ofType(KeyProviderSettings.InKmip.class)
-                .map(context::kmip)
+                .map(site::kmip)
                 .transform(inTurn(
                         service -> Flux.concat(
                                 first(
@@ -107,7 +107,7 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofVault(BiFunction<VaultKeyProvider, VaultReport, Flux<Expiry>> expiring) {
-        return Flux.defer(() -> Flux.fromIterable(context.keys().vaults()))
+        return Flux.defer(() -> Flux.fromIterable(site.keys().vaults()))
                 .transform(inTurn(
                         vault -> vault.examine()
                                 .flatMapMany(report -> expiring.apply(vault, report))
@@ -132,13 +132,13 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofPgTde() {
-        return Flux.fromIterable(context.configuration().clusters().values()).transform(inTurn(this::ofPgTde, 1));
+        return Flux.fromIterable(site.configuration().clusters().values()).transform(inTurn(this::ofPgTde, 1));
     }
 
     /** Forgets the providers that pg_tde no longer uses, so that their alerts end. */
     private Flux<Expiry> ofPgTde(ClusterSettings cluster) {
         String prefix = cluster.name() + "/";
-        return context.tdeCertificates(cluster)
+        return site.tdeCertificates(cluster)
                 .collectList()
                 .flatMapIterable(providers -> {
                     Set<String> used = new HashSet<>();
@@ -160,8 +160,7 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofBuckets() {
-        return Flux.fromIterable(context.configuration().repositories().values())
-                .transform(inTurn(this::ofBucket, 1));
+        return Flux.fromIterable(site.configuration().repositories().values()).transform(inTurn(this::ofBucket, 1));
     }
 
     private Flux<Expiry> ofBucket(RepositorySettings repository) {

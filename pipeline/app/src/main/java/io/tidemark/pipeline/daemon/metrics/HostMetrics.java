@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.daemon.StatusReport;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.inspect.page.RecoveryPage;
@@ -119,9 +119,9 @@ public final class HostMetrics implements StatusReport {
     }
 
     /** Watches the clusters of a configuration, in place of those of the last one. The counts continue. Never blocks. */
-    public void watch(CommandContext context) {
-        watch(WatchedCluster.all(context), range == Range.THIS_HOST ? Flux.empty() : Expiries.of(context));
-        watchTokens(range == Range.THIS_HOST ? Flux.empty() : Expiries.ofTokens(context));
+    public void watch(Site site) {
+        watch(WatchedCluster.all(site), range == Range.THIS_HOST ? Flux.empty() : Expiries.of(site));
+        watchTokens(range == Range.THIS_HOST ? Flux.empty() : Expiries.ofTokens(site));
     }
 
     synchronized void watchTokens(Flux<Standing.Expiry> expiring) {

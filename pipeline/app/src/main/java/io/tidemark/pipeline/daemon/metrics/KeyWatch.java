@@ -6,7 +6,7 @@ import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.TdeSettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
@@ -20,12 +20,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Asks for the keys of a cluster past all caches. A running server has its keys in memory, so nothing else shows an outage before its next start. */
-record KeyWatch(CommandContext context, ClusterSettings cluster) {
+record KeyWatch(Site site, ClusterSettings cluster) {
     private static final byte[] NO_SECRET = "tidemark watch".getBytes(StandardCharsets.US_ASCII);
 
     /** Completes if all keys have come, and fails as the first one that has not. */
     Mono<Void> ask() {
-        return Flux.defer(() -> Flux.fromIterable(context.keys().wanted()))
+        return Flux.defer(() -> Flux.fromIterable(site.keys().wanted()))
                 .transform(inTurn(KeyWatch::ask, 1))
                 .then(ofPgTde());
     }
@@ -54,11 +54,11 @@ record KeyWatch(CommandContext context, ClusterSettings cluster) {
         if (directory == null || cluster.tde().state() == TdeSettings.State.OFF) {
             return Mono.empty();
         }
-        return new TdeDirectory(directory, context.files())
+        return new TdeDirectory(directory, site.files())
                 .read(TdeFiles.Scope.WAL)
                 .map(TdeFiles::inUse)
                 .flatMapMany(files -> {
-                    PrincipalKeys keys = context.principalKeys(cluster, directory)
+                    PrincipalKeys keys = site.principalKeys(cluster, directory)
                             .by(providers -> provider -> providers.of(provider).uncached());
                     return Flux.fromIterable(files.headers().values())
                             .distinct(header -> files.provider(header.info()).map(ProviderFile.Provider::options))

@@ -7,8 +7,8 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,17 +50,17 @@ public record WatchedCluster(
     }
 
     /** Returns all clusters of a configuration. */
-    static List<WatchedCluster> all(CommandContext context) {
-        Configuration configuration = context.configuration();
+    static List<WatchedCluster> all(Site site) {
+        Configuration configuration = site.configuration();
         return configuration.clusters().values().stream()
                 .map(cluster -> new WatchedCluster(
                         cluster,
-                        () -> Optional.ofNullable(DataDirectorySystem.inUse(context, cluster)),
-                        Mono.defer(() -> new KeyWatch(context, cluster).ask()),
-                        seen -> new WalOperations(context, cluster).unstored(seen),
+                        () -> Optional.ofNullable(DataDirectorySystem.inUse(site, cluster)),
+                        Mono.defer(() -> new KeyWatch(site, cluster).ask()),
+                        seen -> new WalOperations(site, cluster).unstored(seen),
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->
-                                        new Place(context.archive(cluster, repository), directory(cluster, repository)))
+                                        new Place(site.archive(cluster, repository), directory(cluster, repository)))
                                 .toList()))
                 .toList();
     }

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.daemon.notify;
 
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.daemon.metrics.Standing;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
@@ -36,12 +36,12 @@ final class Courier {
     }
 
     /** Judges the state of the service, sends what is due, and waits for the receiver. */
-    void round(Standing standing, CommandContext context, Receiver receiver) {
-        Configuration configuration = context.configuration();
+    void round(Standing standing, Site site, Receiver receiver) {
+        Configuration configuration = site.configuration();
         // While the configuration is being replaced, the state may still have other clusters.
         if (standing.clusters().stream()
                 .allMatch(cluster -> configuration.clusters().containsKey(cluster.name()))) {
-            round(Symptoms.of(standing, configuration.notifications().patience(), context::hints, ofOutages), receiver);
+            round(Symptoms.of(standing, configuration.notifications().patience(), site::hints, ofOutages), receiver);
         }
     }
 

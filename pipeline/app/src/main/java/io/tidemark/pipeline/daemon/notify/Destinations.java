@@ -2,7 +2,7 @@ package io.tidemark.pipeline.daemon.notify;
 
 import io.tidemark.pipeline.config.NotifyRules;
 import io.tidemark.pipeline.config.SecretReference;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,24 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /** The receivers that a configuration names. Each is null if it is not configured. The methods wait. */
 public final class Destinations {
-    private final CommandContext context;
+    private final Site site;
     final @Nullable Webhook webhook;
     final @Nullable Program program;
     final @Nullable SecretUrl heartbeat;
 
-    public Destinations(CommandContext context) {
-        NotifyRules rules = context.configuration().notifications();
-        this.context = context;
+    public Destinations(Site site) {
+        NotifyRules rules = site.configuration().notifications();
+        this.site = site;
         this.webhook =
-                rules.webhook() == null ? null : new Webhook(new SecretUrl("notify.webhook", rules.webhook(), context));
+                rules.webhook() == null ? null : new Webhook(new SecretUrl("notify.webhook", rules.webhook(), site));
         this.program = rules.program() == null ? null : new Program(rules.program());
-        this.heartbeat =
-                rules.heartbeat() == null ? null : new SecretUrl("notify.heartbeat", rules.heartbeat(), context);
+        this.heartbeat = rules.heartbeat() == null ? null : new SecretUrl("notify.heartbeat", rules.heartbeat(), site);
     }
 
     /** Returns, for each receiver of messages by the name of its setting, the step that sends it a test message. */
     public Map<String, Runnable> tests() {
-        Notice notice = Notice.test(host(), context.clock().instant());
+        Notice notice = Notice.test(host(), site.clock().instant());
         Map<String, Runnable> tests = new LinkedHashMap<>();
         Optional.ofNullable(webhook).ifPresent(one -> tests.put("notify.webhook", () -> one.send(notice)));
         Optional.ofNullable(program).ifPresent(one -> tests.put("notify.program", () -> one.send(notice)));
@@ -49,7 +48,7 @@ public final class Destinations {
 
     /** Fails if a URL cannot be read from its file, or the program cannot be run. Sends nothing. A variable may exist only for the service, so it is not read. */
     public void requireUsable() {
-        NotifyRules rules = context.configuration().notifications();
+        NotifyRules rules = site.configuration().notifications();
         if (webhook != null && rules.webhook() instanceof SecretReference.OfFile) {
             var unused = webhook.url().read();
         }

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.daemon.notify;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,8 +3,8 @@ package io.tidemark.pipeline.daemon.notify;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.daemon.metrics.Standing;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.FileThreads;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class Notifications {
     private volatile boolean ended;
     private boolean started;
 
-    private record Followed(CommandContext context, Destinations destinations) {}
+    private record Followed(Site site, Destinations destinations) {}
 
     /** @param standing never blocks */
     public Notifications(Supplier<Standing> standing, EventLog events) {
@@ -46,16 +46,16 @@ public final class Notifications {
     }
 
     /** Changes to another configuration. Nothing runs until one names a receiver. */
-    public synchronized void follow(CommandContext context) {
-        boolean wanted = context.configuration().notifications().hasReceiver();
-        followed = wanted ? new Followed(context, new Destinations(context)) : null;
+    public synchronized void follow(Site site) {
+        boolean wanted = site.configuration().notifications().hasReceiver();
+        followed = wanted ? new Followed(site, new Destinations(site)) : null;
         if (wanted && !started) {
             started = true;
             // The timer is separate, because a file system that hangs may keep all other threads.
             FileThreads timer = new FileThreads("notify");
             rounds = Mono.when(
-                            repeated(timer, now -> deliver("webhook", now.destinations().webhook, now.context())),
-                            repeated(timer, now -> deliver("program", now.destinations().program, now.context())),
+                            repeated(timer, now -> deliver("webhook", now.destinations().webhook, now.site())),
+                            repeated(timer, now -> deliver("program", now.destinations().program, now.site())),
                             repeated(
                                     timer,
                                     now -> Optional.ofNullable(now.destinations().heartbeat)
@@ -80,7 +80,7 @@ public final class Notifications {
                 .then();
     }
 
-    private void deliver(String name, @Nullable Receiver receiver, CommandContext context) {
+    private void deliver(String name, @Nullable Receiver receiver, Site site) {
         if (receiver == null) {
             return;
         }
@@ -88,12 +88,12 @@ public final class Notifications {
         if (courier == null) {
             courier = new Courier(
                     "notify." + name,
-                    context.keys().memoryDirectory().resolve("problems-of-" + name),
-                    context.clock(),
+                    site.keys().memoryDirectory().resolve("problems-of-" + name),
+                    site.clock(),
                     events);
             couriers.put(name, courier);
         }
-        courier.round(standing.get(), context, receiver);
+        courier.round(standing.get(), site, receiver);
     }
 
     /** Begins no more rounds. The result completes when the messages that are on their way have been answered or cancelled. */

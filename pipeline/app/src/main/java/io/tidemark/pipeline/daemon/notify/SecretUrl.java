@@ -7,7 +7,7 @@ import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.SecretReference;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -33,20 +33,20 @@ import reactor.core.publisher.Mono;
 final class SecretUrl {
     private final String setting;
     private final SecretReference place;
-    private final CommandContext context;
+    private final Site site;
     private @Nullable Http http;
 
-    SecretUrl(String setting, SecretReference place, CommandContext context) {
+    SecretUrl(String setting, SecretReference place, Site site) {
         this.setting = setting;
         this.place = place;
-        this.context = context;
+        this.site = site;
     }
 
     /** Reads the URL, and sends nothing. */
     @SuppressWarnings("UnusedException")
     URI read() {
         try {
-            URI url = new URI(new String(place.read(setting, context.engine().environment())).strip());
+            URI url = new URI(new String(place.read(setting, site.engine().environment())).strip());
             if (url.getHost() != null
                     && url.getPort() <= 65_535
                     && ("https".equals(url.getScheme()) || "http".equals(url.getScheme()))) {
@@ -95,7 +95,7 @@ final class SecretUrl {
                             Receiver.DEADLINE,
                             Mono.error(() -> new DeadlinePassed(
                                     setting + ": no answer within " + Receiver.DEADLINE.toSeconds() + " s")),
-                            context.files()));
+                            site.files()));
         } catch (StoreException | IllegalArgumentException namesTheHost) {
             throw unanswered(namesTheHost);
         }
@@ -131,11 +131,11 @@ final class SecretUrl {
 
     private synchronized Http http() {
         if (http == null) {
-            ProxySettings proxy = context.configuration().proxy();
+            ProxySettings proxy = site.configuration().proxy();
             http = new Http(
-                    trusted(context.configuration().notifications().trust()),
-                    context.files(),
-                    proxy == null ? null : proxy.read(context.engine().environment()));
+                    trusted(site.configuration().notifications().trust()),
+                    site.files(),
+                    proxy == null ? null : proxy.read(site.engine().environment()));
         }
         return http;
     }

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.daemon.schedule;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ScheduleRules;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,16 +15,14 @@ import java.util.Optional;
  */
 record JobKind(String command, String noun, Work work) {
     static final JobKind BACKUP =
-            new JobKind("backup", "backup", (context, cluster, due) -> new SlotBackup(context, cluster).run(due));
+            new JobKind("backup", "backup", (site, cluster, due) -> new SlotBackup(site, cluster).run(due));
 
     /** If several jobs of a cluster are due, they begin in this order. */
     static final List<JobKind> ALL = List.of(
             BACKUP,
             new JobKind("verify", "verification", SlotVerification::run),
             new JobKind(
-                    "rehearse",
-                    "rehearsal",
-                    (context, cluster, due) -> new SlotRehearsal(context, cluster).run(due.get(0))));
+                    "rehearse", "rehearsal", (site, cluster, due) -> new SlotRehearsal(site, cluster).run(due.get(0))));
 
     /** The work itself. It runs in the process of a {@link ScheduledJob}, and may wait. */
     @FunctionalInterface
@@ -35,7 +33,7 @@ record JobKind(String command, String noun, Work work) {
          *
          * @param due has one item, except for backups
          */
-        SlotWork.Outcome run(CommandContext context, ClusterSettings cluster, List<Timetable.Slot> due);
+        SlotWork.Outcome run(Site site, ClusterSettings cluster, List<Timetable.Slot> due);
     }
 
     static Optional<JobKind> of(String command) {

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.daemon.schedule;
 
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.daemon.schedule.JobMessages.Request;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.FileThreads;
 import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,13 +27,13 @@ public final class ScheduledJob {
     /** The exit code for "interrupted". Nobody reads it. */
     private static final int INTERRUPTED = 10;
 
-    private final CommandContext context;
+    private final Site site;
     private final BufferedReader orders;
     private final PrintStream answers;
 
     /** @param orders from the service; the whole process ends when they end */
-    public ScheduledJob(CommandContext context, InputStream orders, PrintStream answers) {
-        this.context = context;
+    public ScheduledJob(Site site, InputStream orders, PrintStream answers) {
+        this.site = site;
         this.orders = new BufferedReader(new InputStreamReader(orders, StandardCharsets.UTF_8));
         this.answers = answers;
     }
@@ -62,7 +62,7 @@ public final class ScheduledJob {
         watch.setDaemon(true);
         watch.start();
         EventLog events = event -> answers.println(JobMessages.line(event));
-        CommandContext job = context.with(configuration, Occasion.COMMAND, events);
+        Site job = site.with(configuration, Occasion.COMMAND, events);
         return request.job().work().run(job, job.configuration().cluster(cluster), request.due());
     }
 

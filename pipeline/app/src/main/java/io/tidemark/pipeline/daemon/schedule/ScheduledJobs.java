@@ -6,9 +6,9 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ScheduleRules;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.FileThreads;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.hint.ClusterHints;
 import java.nio.charset.StandardCharsets;
@@ -56,8 +56,8 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     }
 
     /** Changes to another configuration. Blocks to resolve the paths of data directories. */
-    public void follow(CommandContext context, EffectiveConfiguration.Text file) {
-        Configuration configuration = context.configuration();
+    public void follow(Site site, EffectiveConfiguration.Text file) {
+        Configuration configuration = site.configuration();
         schedules.entrySet().removeIf(entry -> {
             ClusterSettings cluster = configuration.clusters().get(entry.getKey());
             boolean gone = cluster == null || !hasJobs(cluster);
@@ -68,22 +68,22 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
         });
         configuration.clusters().values().stream()
                 .filter(ScheduledJobs::hasJobs)
-                .forEach(cluster -> follow(context, cluster, file));
+                .forEach(cluster -> follow(site, cluster, file));
     }
 
     private static boolean hasJobs(ClusterSettings cluster) {
         return JobKind.ALL.stream().anyMatch(kind -> kind.timetable(cluster).isPresent());
     }
 
-    private void follow(CommandContext context, ClusterSettings cluster, EffectiveConfiguration.Text file) {
+    private void follow(Site site, ClusterSettings cluster, EffectiveConfiguration.Text file) {
         String name = cluster.name();
-        hints.put(name, context.hints(name));
+        hints.put(name, site.hints(name));
         EventLog ofCluster = events.ofCluster(name);
         EventLog log = event -> ofCluster.report(event.with(hints.getOrDefault(name, ClusterHints.NONE)));
         Path data = cluster.dataDirectory();
         Duration drawn = drawn(
                 cluster.schedule().randomDelay(),
-                cluster.name() + "/" + (data == null ? "" : context.node(cluster, data)));
+                cluster.name() + "/" + (data == null ? "" : site.node(cluster, data)));
         schedules
                 .computeIfAbsent(name, any -> new ClusterJobs(JobKind.ALL, engine.clock(), log))
                 .follow(

@@ -17,9 +17,9 @@ import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
-import io.tidemark.pipeline.engine.operation.BackupOperation.Wish;
+import io.tidemark.pipeline.engine.operation.BackupOperation.Options;
 import io.tidemark.pipeline.engine.operation.OpenedRepositories;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
@@ -36,19 +36,19 @@ final class SlotBackup {
     /** The clocks of a cluster's nodes may differ by this much. */
     private static final Duration SKEW = Duration.ofMinutes(1);
 
-    private final CommandContext context;
+    private final Site site;
     private final ClusterSettings cluster;
     private final EventLog events;
 
-    SlotBackup(CommandContext context, ClusterSettings cluster) {
-        this.context = context;
+    SlotBackup(Site site, ClusterSettings cluster) {
+        this.site = site;
         this.cluster = cluster;
-        this.events = context.events();
+        this.events = site.events();
     }
 
     /** See {@link SlotWork#run}. */
     Outcome run(List<Slot> due) {
-        try (OpenedRepositories opened = OpenedRepositories.open(context, cluster, this::leftOut)) {
+        try (OpenedRepositories opened = OpenedRepositories.open(site, cluster, this::leftOut)) {
             Repository first = opened.all().get(0);
             Optional<Slot> slot = missing(first, due);
             if (slot.isEmpty()) {
@@ -86,7 +86,7 @@ final class SlotBackup {
     private String ownNode() {
         Path data = cluster.dataDirectory();
         String named = cluster.node();
-        return named != null ? named : data == null ? "" : context.node(cluster, data);
+        return named != null ? named : data == null ? "" : site.node(cluster, data);
     }
 
     /**
@@ -97,7 +97,7 @@ final class SlotBackup {
         return awaitOptional(Systems.of(repository.store())
                 .transform(inTurn(
                         system -> RunningBackups.alive(
-                                repository.objects(), system, context.clock().instant()),
+                                repository.objects(), system, site.clock().instant()),
                         1))
                 .map(RunningBackups.SignOfLife::intent)
                 .filter(intent -> slot.name().equals(intent.slot()))
@@ -111,11 +111,11 @@ final class SlotBackup {
                 .with("cluster", cluster.name())
                 .with("due", slot.name())
                 .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
-        Wish wish =
-                new Wish(slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED, "", BackupOperation.Afterwards.EXPIRE);
+        Options options = new Options(
+                slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED, "", BackupOperation.Afterwards.EXPIRE);
         BackupOperation.Finished finished = new BackupOperation(
-                        context, cluster, opened, TemporaryDirectory.writable(), wish)
-                .run(BackupOperation.request(context.configuration().backup(), null), Progress.silent());
+                        site, cluster, opened, TemporaryDirectory.writable(), options)
+                .run(BackupOperation.request(site.configuration().backup(), null), Progress.silent());
         for (BackupOperation.Expired expiry : finished.expiry()) {
             if (expiry.failure() != null) {
                 events.report(Event.of(ScheduleEvent.NOT_EXPIRED)

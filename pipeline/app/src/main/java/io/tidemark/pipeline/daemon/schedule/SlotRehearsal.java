@@ -12,8 +12,7 @@ import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
-import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.CarriedConfiguration;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.Audience;
 import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation;
@@ -37,11 +36,11 @@ final class SlotRehearsal implements Audience {
     /** The clocks of a cluster's nodes may differ by this much. */
     private static final Duration SKEW = Duration.ofMinutes(1);
 
-    private final CommandContext context;
+    private final Site site;
     private final ClusterSettings cluster;
 
-    SlotRehearsal(CommandContext context, ClusterSettings cluster) {
-        this.context = context;
+    SlotRehearsal(Site site, ClusterSettings cluster) {
+        this.site = site;
         this.cluster = cluster;
     }
 
@@ -54,15 +53,13 @@ final class SlotRehearsal implements Audience {
         }
         String repository =
                 Collections.min(last.entrySet(), Map.Entry.comparingByValue()).getKey();
-        context.events()
+        site.events()
                 .report(Event.of(ScheduleEvent.JOB_BEGUN)
                         .with("job", "rehearse")
                         .with("cluster", cluster.name())
                         .with("repository", repository));
-        List<String> configuration =
-                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
-        try (RestoreOperation restore = new RestoreOperation(context, List.of(repository), null, configuration)) {
-            Rehearsed done = new RehearseOperation(context, restore, cluster.rehearsal(), this)
+        try (RestoreOperation restore = new RestoreOperation(site, cluster, List.of(repository), null, List.of())) {
+            Rehearsed done = new RehearseOperation(site, restore, cluster.rehearsal(), this)
                     .run(RestoreRequest.latest(Path.of("/")), List.of(), RehearseOperation.Afterwards.REMOVE);
             return new Taken(done.failure() == null ? done.rehearsal().verdict() : "failed", done.failure());
         }
@@ -73,10 +70,10 @@ final class SlotRehearsal implements Audience {
         Map<String, Instant> last = new LinkedHashMap<>();
         RuntimeException first = null;
         for (RepositorySettings settings :
-                context.configuration().repositories(cluster.rehearsal().repositories())) {
-            try (Repository repository = await(context.open(cluster, settings))) {
+                site.configuration().repositories(cluster.rehearsal().repositories())) {
+            try (Repository repository = await(site.open(cluster, settings))) {
                 Rehearsal newest = Rehearsals.of(
-                                repository.objects(), context.clock().instant())
+                                repository.objects(), site.clock().instant())
                         .last();
                 last.put(settings.name(), newest == null ? Instant.MIN : newest.started());
             } catch (RuntimeException failure) {
@@ -100,7 +97,7 @@ final class SlotRehearsal implements Audience {
 
     @Override
     public void remark(String text) {
-        context.events()
+        site.events()
                 .report(Event.of(ScheduleEvent.JOB_REMARK)
                         .with("job", "rehearse")
                         .with("why", text));

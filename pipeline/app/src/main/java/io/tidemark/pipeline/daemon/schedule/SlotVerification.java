@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.daemon.schedule;
 
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
 import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation.Verified;
 import io.tidemark.pipeline.event.Progress;
@@ -15,10 +15,10 @@ import java.util.List;
 final class SlotVerification {
     private SlotVerification() {}
 
-    static SlotWork.Outcome run(CommandContext context, ClusterSettings cluster, List<Timetable.Slot> due) {
-        List<Verified> all = new VerifyOperation(context, cluster)
+    static SlotWork.Outcome run(Site site, ClusterSettings cluster, List<Timetable.Slot> due) {
+        List<Verified> all = new VerifyOperation(site, cluster)
                 .run(
-                        context.configuration().repositories(List.of()),
+                        site.configuration().repositories(List.of()),
                         VerifyOperation.Wish.allSince(due.get(0).due()),
                         Progress.silent());
         RuntimeException fault = VerifyOperation.fault(all);

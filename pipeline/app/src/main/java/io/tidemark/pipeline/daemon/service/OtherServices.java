@@ -3,7 +3,7 @@ package io.tidemark.pipeline.daemon.service;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.stage.FileStamp;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public final class OtherServices implements Disposable {
     private static final int MOST = 8;
     private static final Duration IDLE = Duration.ofMinutes(10);
 
-    private final Function<EffectiveConfiguration, CommandContext> contexts;
+    private final Function<EffectiveConfiguration, Site> sites;
     private final Scheduler files;
     private final List<Other> others = new ArrayList<>();
     private boolean disposed;
@@ -62,9 +62,9 @@ public final class OtherServices implements Disposable {
         }
     }
 
-    /** @param contexts makes the stores and keys of a configuration */
-    public OtherServices(Function<EffectiveConfiguration, CommandContext> contexts, Scheduler files) {
-        this.contexts = contexts;
+    /** @param sites makes the stores and keys of a configuration */
+    public OtherServices(Function<EffectiveConfiguration, Site> sites, Scheduler files) {
+        this.sites = sites;
         this.files = files;
     }
 
@@ -156,11 +156,11 @@ public final class OtherServices implements Disposable {
                                 ? "the daemon ends"
                                 : "the daemon works with " + MOST + " other configurations already");
             }
-            CommandContext context = contexts.apply(asked);
+            Site site = sites.apply(asked);
             if (asOf != null) {
-                context.readAsOf(asOf);
+                site.readAsOf(asOf);
             }
-            found = new Other(new Service(context), asOf, named);
+            found = new Other(new Service(site), asOf, named);
         }
         // The list begins with the one that was not used for the longest time.
         others.remove(found);

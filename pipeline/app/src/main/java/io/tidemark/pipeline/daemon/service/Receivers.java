@@ -4,7 +4,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ReceiveRules;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.ReceiveOperation;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
@@ -28,21 +28,21 @@ public final class Receivers {
     private Receivers() {}
 
     /** Starts the receivers. Disposing of the result ends them. */
-    public static Disposable start(CommandContext context) {
-        return Disposables.composite(context.configuration().clusters().values().stream()
+    public static Disposable start(Site site) {
+        return Disposables.composite(site.configuration().clusters().values().stream()
                 .filter(cluster -> cluster.receive().runner() == ReceiveRules.Runner.SERVICE)
-                .map(cluster -> start(context, cluster))
+                .map(cluster -> start(site, cluster))
                 .toList());
     }
 
-    private static Disposable start(CommandContext context, ClusterSettings cluster) {
-        EventLog events = context.events(cluster);
-        return sequential(Executors.callable(() ->
-                        new ReceiveOperation(context, cluster, cluster.receive()).run(Receiver.Refusal.IS_REPORTED)))
+    private static Disposable start(Site site, ClusterSettings cluster) {
+        EventLog events = site.events(cluster);
+        return sequential(Executors.callable(
+                        () -> new ReceiveOperation(site, cluster, cluster.receive()).run(Receiver.Refusal.IS_REPORTED)))
                 .doOnError(failure -> events.report(
                         Event.of(FAILED).with("cluster", cluster.name()).because(failure)))
                 .onErrorComplete()
-                .then(Mono.delay(PAUSE, context.files()))
+                .then(Mono.delay(PAUSE, site.files()))
                 .repeat()
                 .doOnCancel(() -> events.report(Event.of(ENDED).with("cluster", cluster.name())))
                 .subscribe();

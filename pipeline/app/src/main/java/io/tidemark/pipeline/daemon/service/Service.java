@@ -4,24 +4,24 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.daemon.ahead.ArchiveLines;
 import io.tidemark.pipeline.daemon.fetch.Recoveries;
 import io.tidemark.pipeline.daemon.lag.Followers;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.Site;
 import reactor.core.Disposable;
 
 /** Everything that works for callers under one configuration. A new configuration gets a new Service. */
 public final class Service implements Disposable {
     private final Configuration configuration;
-    private final CommandContext context;
+    private final Site site;
     private final Followers followers;
     private final ArchiveLines archiving;
     private final Recoveries recoveries;
 
-    public Service(CommandContext context) {
-        Engine engine = context.engine();
-        this.configuration = context.configuration();
-        this.context = context;
-        this.followers = new Followers(context);
-        this.archiving = new ArchiveLines(context, engine.memory(configuration.limits()), followers::archived);
+    public Service(Site site) {
+        Engine engine = site.engine();
+        this.configuration = site.configuration();
+        this.site = site;
+        this.followers = new Followers(site);
+        this.archiving = new ArchiveLines(site, engine.memory(configuration.limits()), followers::archived);
         this.recoveries = new Recoveries(engine.memory(configuration.limits()), engine.files());
     }
 
@@ -29,8 +29,8 @@ public final class Service implements Disposable {
         return configuration;
     }
 
-    public CommandContext context() {
-        return context;
+    public Site site() {
+        return site;
     }
 
     public ArchiveLines archiving() {
@@ -46,7 +46,7 @@ public final class Service implements Disposable {
         recoveries.dispose();
         archiving.dispose();
         followers.dispose();
-        context.close();
+        site.close();
     }
 
     @Override

@@ -29,12 +29,13 @@ import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.NodeName;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.MemoryBudget;
-import io.tidemark.pipeline.engine.console.ProductBuild;
+import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.change.RunMode;
@@ -66,12 +67,12 @@ public final class BackupOperation {
 
     private static final Duration MARK_PATIENCE = Duration.ofSeconds(30);
 
-    private final CommandContext context;
+    private final Site site;
     private final ClusterSettings cluster;
     private final List<Repository> opened;
     private final List<RoomForWal> stores;
     private final Path spill;
-    private final Wish wish;
+    private final Options options;
 
     /**
      * The result of a backup.
@@ -103,7 +104,17 @@ public final class BackupOperation {
     public record Expired(
             String repository,
             @Nullable ExpiryReport report,
-            @Nullable Throwable failure) {}
+            @Nullable Throwable failure) {
+        /** Returns the first reason why something stays that has expired. */
+        public Optional<String> problem() {
+            if (report == null) {
+                return Optional.ofNullable(failure).map(SystemWords::of);
+            }
+            return report.refusedCount() > 0
+                    ? Optional.of("the store refuses to delete objects")
+                    : report.problems().stream().findFirst();
+        }
+    }
 
     /**
      * What a backup should be like.
@@ -113,7 +124,7 @@ public final class BackupOperation {
      * @param rivals what to do if another backup of the cluster says that it is running
      * @param note stored with the backup; empty for none
      */
-    public record Wish(
+    public record Options(
             BackupKind kind, @Nullable String slot, BackupParts.Rivals rivals, String note, Afterwards afterwards) {}
 
     /** Whether the retention policy is applied after the backup. */
@@ -126,14 +137,13 @@ public final class BackupOperation {
      * @param opened lent; at least one
      * @param spill directory for data that does not fit into memory
      */
-    public BackupOperation(
-            CommandContext context, ClusterSettings cluster, List<Repository> opened, Path spill, Wish wish) {
-        this.context = context;
+    public BackupOperation(Site site, ClusterSettings cluster, List<Repository> opened, Path spill, Options options) {
+        this.site = site;
         this.cluster = cluster;
         this.opened = List.copyOf(opened);
         this.stores = opened.stream().map(RoomForWal::new).toList();
         this.spill = spill;
-        this.wish = wish;
+        this.options = options;
     }
 
     /** @param timeline to back up although the repository holds a later one that has branched off from it; null for none */
@@ -171,28 +181,28 @@ public final class BackupOperation {
      */
     private BackupResult alone(Function<String, BackupResult> work) {
         String uuid = opened.get(0).marker().cluster();
-        try (HostLock lock = HostLock.take(
-                context.keys().memoryDirectory(), uuid, context.clock().instant(), this::newId)) {
-            opened.forEach(repository -> context.keys().memory(context.events()).forgetCaptures(repository.marker()));
+        try (HostLock lock =
+                HostLock.take(site.keys().memoryDirectory(), uuid, site.clock().instant(), this::newId)) {
+            opened.forEach(repository -> site.keys().memory(site.events()).forgetCaptures(repository.marker()));
             return work.apply(lock.id());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
             if (stores.stream().anyMatch(RoomForWal::wasFull)) {
-                stores.forEach(store -> store.removePacks(ExpireOperation.writer(context)));
+                stores.forEach(store -> store.removePacks(ExpireOperation.writer(site)));
             }
         }
     }
 
     private String newId() {
         byte[] id = new byte[16];
-        context.random().nextBytes(id);
+        site.random().nextBytes(id);
         return HexFormat.of().formatHex(id);
     }
 
     private OnlineBackup online(OnlineBackup.Request request, Progress progress, String claim) {
         return new OnlineBackup(
-                parts(progress, claim), this::place, context.postgres(), context.connection(cluster), request);
+                parts(progress, claim), this::place, site.postgres(), site.connection(cluster), request);
     }
 
     /** Returns what a backup of a stopped server's directory would contain. */
@@ -208,8 +218,7 @@ public final class BackupOperation {
     }
 
     private DirectoryBackup stopped(Path source, Progress progress, String claim) {
-        return new DirectoryBackup(
-                parts(progress, claim), new Node(context.node(cluster, source)), cluster.configFiles());
+        return new DirectoryBackup(parts(progress, claim), new Node(site.node(cluster, source)), cluster.configFiles());
     }
 
     private OnlineBackup.Site place(OnlineServer server) {
@@ -228,7 +237,7 @@ public final class BackupOperation {
         boolean local = server.where().startsWith("/");
         if (cluster.node() != null || configured != null || local) {
             Path known = configured == null ? server.dataDirectory().orElse(Path.of("/")) : configured;
-            return new Node(context.node(cluster, known));
+            return new Node(site.node(cluster, known));
         }
         Path there = server.dataDirectory()
                 .orElseThrow(() -> new UsageError(
@@ -240,30 +249,30 @@ public final class BackupOperation {
     private BackupParts parts(Progress progress, String claim) {
         return new BackupParts(
                 stores.stream().map(RoomForWal::target).toList(),
-                wish.kind(),
+                options.kind(),
                 new BackupParts.Claim(
                         claim,
-                        wish.slot(),
-                        wish.rivals(),
-                        wish.note(),
-                        wish.slot() == null
-                                ? SettingsToSave.ofCommand(context, cluster.name())
-                                : SettingsToSave.ofService(context, cluster.name())),
+                        options.slot(),
+                        options.rivals(),
+                        options.note(),
+                        options.slot() == null
+                                ? SettingsToSave.ofCommand(site, cluster.name())
+                                : SettingsToSave.ofService(site, cluster.name())),
                 opened.get(0).derivations()::pages,
                 new TdeAccess(
-                        directory -> context.principalKeys(cluster, directory),
+                        directory -> site.principalKeys(cluster, directory),
                         cluster.tde().internalKeys()),
                 settings(),
-                context.clock(),
-                context.random(),
-                context.cpu(),
-                context.files(),
-                context.events(),
+                site.clock(),
+                site.random(),
+                site.cpu(),
+                site.files(),
+                site.events(),
                 progress);
     }
 
     private BackupSettings settings() {
-        Configuration configuration = context.configuration();
+        Configuration configuration = site.configuration();
         BackupSettings settings = BackupSettings.within(
                 MemoryBudget.bytesWithin(configuration.limits()),
                 configuration.limits().workers(),
@@ -272,7 +281,7 @@ public final class BackupOperation {
                 ProductBuild.line());
         int workers = configuration.limits().workers();
         if (settings.chunksInFlight() < workers) {
-            context.events()
+            site.events()
                     .report(Event.of(BackupEvent.WORKERS_IDLE)
                             .with("workers", workers)
                             .with("busy", settings.chunksInFlight()));
@@ -285,19 +294,19 @@ public final class BackupOperation {
         List<Bookkeeping> books = opened.stream().map(Bookkeeping::new).toList();
         Optional.ofNullable(cluster.dataDirectory()).ifPresent(directory -> endGap(directory, result));
 
-        List<Expired> expiry = wish.afterwards() == Afterwards.EXPIRE ? expire(result, books) : List.of();
+        List<Expired> expiry = options.afterwards() == Afterwards.EXPIRE ? expire(result, books) : List.of();
         List<LockReport> locks = books.stream()
-                .map(one -> LockExtension.run(one.repository(), one::current, context.clock()))
+                .map(one -> LockExtension.run(one.repository(), one::current, site.clock()))
                 .toList();
         books.stream()
                 .filter(one -> result.repositories().contains(one.repository().name()))
-                .forEach(one -> one.finish(context));
+                .forEach(one -> one.finish(site));
         return new Finished(result, expiry, locks);
     }
 
     /** WAL that was given up is no longer a finding once every required repository has a later backup. */
     private void endGap(Path directory, BackupResult result) {
-        if (context.configuration().repositories().values().stream()
+        if (site.configuration().repositories().values().stream()
                 .allMatch(one -> !one.required() || result.repositories().contains(one.name()))) {
             new GivenUpWal(directory)
                     .forgetBefore(WalSegmentName.of(
@@ -312,7 +321,7 @@ public final class BackupOperation {
      * the one before may be the last good one.
      */
     private List<Expired> expire(BackupResult result, List<Bookkeeping> books) {
-        ExpireOperation expire = new ExpireOperation(context, cluster);
+        ExpireOperation expire = new ExpireOperation(site, cluster);
         boolean sound =
                 result.footer().badBlocks() == 0 && result.encryption().faults().isEmpty();
         List<Expired> expiry = new ArrayList<>();
@@ -343,8 +352,8 @@ public final class BackupOperation {
                                         name,
                                         "published",
                                         line,
-                                        context.clock().instant())
-                                .timeout(MARK_PATIENCE, context.cpu())
+                                        site.clock().instant())
+                                .timeout(MARK_PATIENCE, site.cpu())
                                 .onErrorComplete(),
                         opened.size())));
     }

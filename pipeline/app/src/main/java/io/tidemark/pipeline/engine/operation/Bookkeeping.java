@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.maintenance.change.Reserve;
@@ -63,24 +63,23 @@ final class Bookkeeping {
     }
 
     /** An expiry asks each segment that the index does not know, so it loses no time by waiting for the index. */
-    void prepareExpiry(CommandContext context) {
-        updateIndex(context, PATIENCE_OF_EXPIRY);
+    void prepareExpiry(Site site) {
+        updateIndex(site, PATIENCE_OF_EXPIRY);
     }
 
     /** Updates the index unless an expiry has done that, and fills the reserve. */
-    void finish(CommandContext context) {
+    void finish(Site site) {
         if (!isChanged) {
-            updateIndex(context, INDEX_PATIENCE);
+            updateIndex(site, INDEX_PATIENCE);
         }
-        new Reserve(repository).fill(context.random(), context.clock().instant());
+        new Reserve(repository).fill(site.random(), site.clock().instant());
     }
 
     /** Adds new backups, WAL and captures to the index. If that fails or takes too long, the next run does it. */
-    private void updateIndex(CommandContext context, Duration patience) {
+    private void updateIndex(Site site, Duration patience) {
         awaitDone(sequential(this::info)
-                .flatMap(
-                        listed -> sequential(() -> index(listed, context.clock().instant()))
-                                .timeout(patience, context.cpu()))
+                .flatMap(listed ->
+                        sequential(() -> index(listed, site.clock().instant())).timeout(patience, site.cpu()))
                 .onErrorComplete());
     }
 

@@ -46,7 +46,7 @@ import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
@@ -64,7 +64,7 @@ public final class CheckOperation {
     /** Two probes end this much before the deadline, so that their reports are not lost. */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
-    private final CommandContext context;
+    private final Site site;
     private final ClusterSettings cluster;
     private final Duration deadline;
     private final Mode mode;
@@ -73,8 +73,8 @@ public final class CheckOperation {
      * @param deadline time limit for all checks together
      * @param mode whether the check may write, and switch to a new WAL segment
      */
-    public CheckOperation(CommandContext context, ClusterSettings cluster, Duration deadline, Mode mode) {
-        this.context = context;
+    public CheckOperation(Site site, ClusterSettings cluster, Duration deadline, Mode mode) {
+        this.site = site;
         this.cluster = cluster;
         this.deadline = deadline;
         this.mode = mode;
@@ -93,32 +93,32 @@ public final class CheckOperation {
             Probe daemon,
             Probe notifications,
             Consumer<Finding> findings) {
-        List<RepositorySettings> settings = context.configuration().repositories(List.of());
+        List<RepositorySettings> settings = site.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
                 settings.stream().map(this::repository).toList();
-        List<KmipService> keyServices = context.configuration().keys().providers().values().stream()
+        List<KmipService> keyServices = site.configuration().keys().providers().values().stream()
                 .filter(KeyProviderSettings.InKmip.class::isInstance)
-                .map(kmip -> context.kmip((KeyProviderSettings.InKmip) kmip))
+                .map(kmip -> site.kmip((KeyProviderSettings.InKmip) kmip))
                 .toList();
-        ServerAccess access = new ServerAccess(
-                context.postgres(), () -> context.connection(cluster), context.files(), context.clock());
-        CheckRun run = new CheckRun(access.state(), deadline, context.cpu());
-        ClusterState state = new ClusterState(cluster, access, run.server(), context.files());
+        ServerAccess access =
+                new ServerAccess(site.postgres(), () -> site.connection(cluster), site.files(), site.clock());
+        CheckRun run = new CheckRun(access.state(), deadline, site.cpu());
+        ClusterState state = new ClusterState(cluster, access, run.server(), site.files());
 
-        run.add("configuration", new ConfigurationProbe(context.effective(), cluster, settings));
+        run.add("configuration", new ConfigurationProbe(site.effective(), cluster, settings));
         run.add(
                 "keys",
                 about(
                         Verdict.FAIL,
                         Concern.KEY_UNAVAILABLE,
                         "",
-                        new KeysProbe(context.configuration().keys(), context.keys())));
+                        new KeysProbe(site.configuration().keys(), site.keys())));
         addCertificates(run, keyServices);
         if (cluster.schedule().isSet()) {
             run.add("schedule", scheduled);
         }
         run.add("daemon", daemon);
-        if (context.configuration().notifications().hasReceiver()) {
+        if (site.configuration().notifications().hasReceiver()) {
             run.add("notifications", notifications);
         }
         addServer(run, state, archiveCommand, keyServices);
@@ -133,7 +133,7 @@ public final class CheckOperation {
                     SynchronousProbe.NAME,
                     new StandbyProbe(access, state.server(), cluster.receive().slot()));
         }
-        Mono<Instant> changed = Mono.fromCallable(() -> ConfigurationProbe.changed(context.effective()));
+        Mono<Instant> changed = Mono.fromCallable(() -> ConfigurationProbe.changed(site.effective()));
         run.add(
                 RoundTripProbe.NAME,
                 new RoundTripProbe(
@@ -144,9 +144,9 @@ public final class CheckOperation {
                         changed,
                         mode,
                         patience(),
-                        context.clock(),
-                        context.random(),
-                        context.cpu()));
+                        site.clock(),
+                        site.random(),
+                        site.cpu()));
         awaitEach(run.findings().filter(finding -> !finding.isSilencedBy(cluster.check())), findings);
     }
 
@@ -160,10 +160,8 @@ public final class CheckOperation {
     }
 
     private void addCertificates(CheckRun run, List<KmipService> keyServices) {
-        run.add(
-                "certificates",
-                new CertificatesProbe(keyServices, context.keys().vaults(), context.clock()));
-        run.add("certificates", new TdeCertificatesProbe(context.tdeCertificates(cluster), context.clock()));
+        run.add("certificates", new CertificatesProbe(keyServices, site.keys().vaults(), site.clock()));
+        run.add("certificates", new TdeCertificatesProbe(site.tdeCertificates(cluster), site.clock()));
     }
 
     private void addServer(
@@ -179,8 +177,7 @@ public final class CheckOperation {
         run.add(TdeProbe.NAME, new TdeProbe(state.access(), server));
         run.add(ReplicationProbe.NAME, new ReplicationProbe(state.access(), server));
         run.add(SlotProbe.NAME, new SlotProbe(state.access(), server, cluster.receive()));
-        PrincipalKeys principals =
-                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
+        PrincipalKeys principals = site.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
         run.add(
                 "data directory",
                 new DataDirectoryProbe(
@@ -189,8 +186,8 @@ public final class CheckOperation {
                         principals,
                         keyServices,
                         System.getProperty("user.name", "?"),
-                        context.clock(),
-                        context.files()));
+                        site.clock(),
+                        site.files()));
         Path dataDirectory = cluster.dataDirectory();
         if (dataDirectory != null) {
             run.add(
@@ -198,7 +195,7 @@ public final class CheckOperation {
                     new PromotionProbe(
                             cluster.name(),
                             dataDirectory,
-                            WalOperations.ownServer(context, dataDirectory, cluster.connection())));
+                            WalOperations.ownServer(site, dataDirectory, cluster.connection())));
             run.add(
                     SpaceProbe.NAME,
                     new SpaceProbe(
@@ -213,7 +210,7 @@ public final class CheckOperation {
     private void addRepositories(CheckRun run, ClusterState state, List<CheckedRepository> repositories) {
         Mono<LocalSystem> local = state.local().cache();
         Mono<SystemIdentifier> system = local.map(LocalSystem::system);
-        run.add("keyset", new KeysetProbe(cluster, context.keysets(cluster), repositories));
+        run.add("keyset", new KeysetProbe(cluster, site.keysets(cluster), repositories));
         run.add("system", new AdmissionProbe(local, repositories));
         run.add(
                 "restore",
@@ -222,9 +219,9 @@ public final class CheckOperation {
                         local,
                         state.wal(),
                         repositories,
-                        new WalOperations(context, cluster)::unstored,
-                        Mono.delay(patience(), context.cpu()).cache(),
-                        context.clock()));
+                        new WalOperations(site, cluster)::unstored,
+                        Mono.delay(patience(), site.cpu()).cache(),
+                        site.clock()));
         for (CheckedRepository repository : repositories) {
             run.add(
                     "store",
@@ -232,13 +229,13 @@ public final class CheckOperation {
                             repository,
                             mode,
                             "tidemark " + ProductVersion.text(),
-                            context.clock(),
-                            context.random(),
-                            context.cpu()));
+                            site.clock(),
+                            site.random(),
+                            site.cpu()));
             run.add("closure", new ClosureProbe(repository));
 
             run.add("absence", new AbsenceProbe(system, repository));
-            run.add("failover", new FailoverProbe(repository, context.clock()));
+            run.add("failover", new FailoverProbe(repository, site.clock()));
             run.add("lifecycle", new LifecycleProbe(repository));
             run.add("object-lock", new LockProbe(repository));
             if (repository.place() instanceof RepositoryPlace.Directory place) {
@@ -261,12 +258,12 @@ public final class CheckOperation {
     }
 
     private CheckedRepository repository(RepositorySettings repository) {
-        ObjectStore store = context.store(cluster, repository);
+        ObjectStore store = site.store(cluster, repository);
         return CheckedRepository.of(
                 repository.name(),
                 repository.requirement(),
                 repository.place(),
                 new KeyRoot(repository.name(), repository.requirement(), store),
-                context.repositories(cluster).open(repository.name(), repository.requirement(), store));
+                site.repositories(cluster).open(repository.name(), repository.requirement(), store));
     }
 }

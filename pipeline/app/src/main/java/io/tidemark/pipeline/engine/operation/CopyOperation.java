@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Copy;
@@ -16,14 +16,14 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /** Copies what one repository of a cluster lacks from another one. The result says what was copied, and what could not be. */
-public record CopyOperation(CommandContext context, ClusterSettings cluster) {
+public record CopyOperation(Site site, ClusterSettings cluster) {
     /**
      * @param sources the first one that opens is used; at least one. If none opens, the failure of the first one is thrown
      *
      */
     public CopyReport run(
             List<RepositorySettings> sources, RepositorySettings target, Share share, RunMode mode, Progress progress) {
-        try (Repository to = await(context.open(cluster, target));
+        try (Repository to = await(site.open(cluster, target));
                 Repository from = firstThatOpens(sources)) {
             return mode.isDryRun() ? copy().plan(from, to, share) : copy().run(from, to, share, progress);
         }
@@ -31,13 +31,13 @@ public record CopyOperation(CommandContext context, ClusterSettings cluster) {
 
     /** Returns the object that copies, for a caller that has opened the repositories itself. */
     public Copy copy() {
-        return new Copy(context.keysets(cluster), ExpireOperation.writer(context));
+        return new Copy(site.keysets(cluster), ExpireOperation.writer(site));
     }
 
     private Repository firstThatOpens(List<RepositorySettings> sources) {
         List<RuntimeException> failures = new ArrayList<>();
         for (RepositorySettings settings : sources) {
-            Mono<Repository> opening = context.open(cluster, settings);
+            Mono<Repository> opening = site.open(cluster, settings);
             try {
                 return await(opening);
             } catch (RuntimeException failure) {

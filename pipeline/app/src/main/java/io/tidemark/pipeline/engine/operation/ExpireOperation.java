@@ -11,8 +11,8 @@ import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
@@ -34,7 +34,7 @@ import reactor.core.publisher.Mono;
  * Applies the retention policy of a cluster to its repositories, and holds or releases single backups. The methods for several
  * repositories go on after a failure in one of them, and throw the first failure at the end.
  */
-public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
+public record ExpireOperation(Site site, ClusterSettings cluster) {
     /** Returns whether the cluster has a policy in a repository. Without one, only a label removes a backup there. */
     public boolean isSet(String repository) {
         return policy(repository).isSet();
@@ -42,8 +42,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
 
     private RetentionPolicy policy(String repository) {
         return RetentionPolicy.of(
-                cluster,
-                context.configuration().repositories(List.of(repository)).get(0));
+                cluster, site.configuration().repositories(List.of(repository)).get(0));
     }
 
     /** @param named the one backup to remove; null to apply the rules */
@@ -58,7 +57,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     /** Goes on with the backups that were expired by their labels, in a repository without rules. Empty if it has none, or does not open. */
     public Optional<ExpiryReport> runWithoutRules(RepositorySettings settings, RunMode mode) {
         try (Repository repository = awaitOptional(
-                        Mono.defer(() -> context.open(cluster, settings)).onErrorComplete())
+                        Mono.defer(() -> site.open(cluster, settings)).onErrorComplete())
                 .orElse(null)) {
             return Optional.ofNullable(repository)
                     .map(Bookkeeping::new)
@@ -70,7 +69,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     private ExpiryReport withUpkeep(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
         ExpiryReport report = run(books, named, mode);
         if (!mode.isDryRun()) {
-            books.finish(context);
+            books.finish(site);
         }
         return report;
     }
@@ -79,13 +78,13 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     ExpiryReport run(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
         Repository repository = books.repository();
         if (!mode.isDryRun()) {
-            books.prepareExpiry(context);
+            books.prepareExpiry(site);
         }
         ExpiryReport report = new Expiry(
                         repository,
-                        DataDirectorySystem.inUse(context, cluster),
+                        DataDirectorySystem.inUse(site, cluster),
                         policy(repository.name()),
-                        writer(context),
+                        writer(site),
                         mode)
                 .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
@@ -97,7 +96,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     /** A rehearsal removes old records itself only if its identity may delete. */
     private void pruneRehearsals(Repository repository) {
         try {
-            Rehearsals.prune(repository, context.clock().instant());
+            Rehearsals.prune(repository, site.clock().instant());
         } catch (StoreException mayNot) {
             // The records are small, and a policy that is older than they are must keep working.
         }
@@ -110,15 +109,14 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
 
     /** Keeps a backup for ever in a repository that is open. Empty if the repository does not have it. */
     public Optional<HoldReport> hold(Repository repository, BackupLabel label) {
-        return new Holds(writer(context)).hold(repository, label);
+        return new Holds(writer(site)).hold(repository, label);
     }
 
     /** Ends the hold of a backup, so that the policy decides about it again. */
     public void release(List<RepositorySettings> repositories, BackupLabel label, Consumer<HoldReport> reports) {
         each(
                 repositories,
-                repository ->
-                        new Holds(writer(context)).release(repository, label).ifPresent(reports));
+                repository -> new Holds(writer(site)).release(repository, label).ifPresent(reports));
     }
 
     /**
@@ -137,7 +135,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
         List<RuntimeException> failures = new ArrayList<>();
         try {
             for (RepositorySettings settings : repositories) {
-                Mono<Repository> opening = context.open(cluster, settings);
+                Mono<Repository> opening = site.open(cluster, settings);
                 try {
                     opened.add(await(opening));
                 } catch (RuntimeException failure) {
@@ -145,7 +143,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
                 }
             }
             if (!opened.isEmpty()) {
-                new Abandonment(writer(context)).record(opened, system, timeline, decision, done);
+                new Abandonment(writer(site)).record(opened, system, timeline, decision, done);
             }
         } finally {
             opened.forEach(Repository::close);
@@ -159,7 +157,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
         List<RuntimeException> failures = new ArrayList<>();
         for (RepositorySettings settings : repositories) {
             // A wrong setting is thrown here, and ends the command at once.
-            Mono<Repository> opening = context.open(cluster, settings);
+            Mono<Repository> opening = site.open(cluster, settings);
             try (Repository repository = await(opening)) {
                 work.accept(repository);
             } catch (RuntimeException failure) {
@@ -172,10 +170,10 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     /** Returns the writer of marks with the configured compression. */
-    public static MarkWriter writer(CommandContext context) {
+    public static MarkWriter writer(Site site) {
         return new MarkWriter(
-                new Compress(context.configuration().compression().level(), context.cpu()),
+                new Compress(site.configuration().compression().level(), site.cpu()),
                 "tidemark " + ProductVersion.text(),
-                context.clock());
+                site.clock());
     }
 }

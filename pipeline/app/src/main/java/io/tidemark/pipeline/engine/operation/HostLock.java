@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +28,16 @@ import org.jspecify.annotations.Nullable;
 final class HostLock implements AutoCloseable {
     private static final int MOST_BYTES = 1000;
 
+    /** The locks of this process. It must not open such a file a second time, because closing any channel releases the lock. */
+    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
     private final String id;
+    private final Path file;
     private final @Nullable FileChannel channel;
 
-    private HostLock(String id, @Nullable FileChannel channel) {
+    private HostLock(String id, Path file, @Nullable FileChannel channel) {
         this.id = id;
+        this.file = file;
         this.channel = channel;
     }
 
@@ -44,21 +50,29 @@ final class HostLock implements AutoCloseable {
      */
     static HostLock take(Path directory, String cluster, Instant now, Supplier<String> newId) {
         Path file = directory.resolve("backup-" + cluster + ".lock");
+        if (!HELD.add(file)) {
+            throw busy("process " + ProcessHandle.current().pid() + ", which is this one");
+        }
+        FileChannel channel = null;
         try {
-            FileChannel channel = open(directory, file);
+            channel = open(directory, file);
             String[] said = read(channel).split("\n");
             if (!isLocked(channel)) {
-                throw new Busy(
-                        "another backup of this cluster is running on this host: "
-                                + (said.length > 1 ? said[1] : "it has just begun"),
-                        "wait until it has ended, or end that process");
+                new HostLock("", file, channel).close();
+                throw busy(said.length > 1 ? said[1] : "it has just begun");
             }
             String id = said[0].matches("[0-9a-z]{16,64}") ? said[0] : newId.get();
             say(channel, id, now);
-            return new HostLock(id, channel);
+            return new HostLock(id, file, channel);
         } catch (IOException noPlace) {
-            return new HostLock(newId.get(), null);
+            return new HostLock(newId.get(), file, channel);
         }
+    }
+
+    private static Busy busy(String who) {
+        return new Busy(
+                "another backup of this cluster is running on this host: " + who,
+                "wait until it has ended, or end that process");
     }
 
     /**
@@ -100,7 +114,6 @@ final class HostLock implements AutoCloseable {
         return StandardCharsets.UTF_8.decode(bytes.flip()).toString();
     }
 
-    /** A channel that gets no lock stays open: closing it would release all locks that this process has on the file. */
     private static boolean isLocked(FileChannel channel) throws IOException {
         try {
             return channel.tryLock() != null;
@@ -116,8 +129,12 @@ final class HostLock implements AutoCloseable {
     /** The file stays, since another process may be looking at it. */
     @Override
     public void close() throws IOException {
-        if (channel != null) {
-            channel.close();
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } finally {
+            HELD.remove(file);
         }
     }
 }

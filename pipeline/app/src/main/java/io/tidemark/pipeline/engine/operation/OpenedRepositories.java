@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -27,13 +27,12 @@ public record OpenedRepositories(List<Repository> all) implements AutoCloseable 
      *
      * @param leftOut is called for each optional repository that does not open or does not answer
      */
-    public static OpenedRepositories open(
-            CommandContext context, ClusterSettings cluster, BiConsumer<String, Throwable> leftOut) {
+    public static OpenedRepositories open(Site site, ClusterSettings cluster, BiConsumer<String, Throwable> leftOut) {
         OpenedRepositories opened = new OpenedRepositories(new ArrayList<>());
         try {
-            for (RepositorySettings settings : context.configuration().repositories(List.of())) {
+            for (RepositorySettings settings : site.configuration().repositories(List.of())) {
                 try {
-                    opened.add(await(inTime(settings, context.open(cluster, settings), context.cpu())));
+                    opened.add(await(inTime(settings, site.open(cluster, settings), site.cpu())));
                 } catch (RuntimeException failure) {
                     if (settings.required()) {
                         throw failure;

@@ -4,7 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresConnection;
@@ -29,12 +29,12 @@ final class PrimaryQuestion {
      * @param conninfo is read as libpq reads it, because the standby will do the same
      * @throws TidemarkException if the server cannot be asked
      */
-    static RestoreRequest ask(CommandContext context, RestoreRequest request, String conninfo) {
+    static RestoreRequest ask(Site site, RestoreRequest request, String conninfo) {
         Map<String, String> words = new TreeMap<>(Conninfo.words(conninfo));
         words.putIfAbsent("sslmode", System.getenv().getOrDefault("PGSSLMODE", "prefer"));
         words.putIfAbsent("connect_timeout", "5");
-        PostgresConnection session = await(
-                context.postgres().connect(ConnectionSettings.of(words, System.getenv()), SessionMode.REPLICATION));
+        PostgresConnection session =
+                await(site.postgres().connect(ConnectionSettings.of(words, System.getenv()), SessionMode.REPLICATION));
         try {
             SystemIdentification found = await(session.identifySystem());
             RestoreRequest ofSystem = request.goal().system() == null

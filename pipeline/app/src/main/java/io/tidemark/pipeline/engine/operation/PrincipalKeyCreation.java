@@ -8,7 +8,7 @@ import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings.FromFile;
 import io.tidemark.pipeline.config.KeyProviderSettings.InKmip;
 import io.tidemark.pipeline.config.KeyProviderSettings.InVault;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.failure.UsageError;
@@ -37,7 +37,7 @@ import reactor.core.publisher.Mono;
  * fetches it from its provider, so nothing on a disk is ever encrypted with a key that only this process has.
  */
 final class PrincipalKeyCreation {
-    private final CommandContext context;
+    private final Site site;
     private final List<Named> wanted;
 
     /** The keys of which their provider has said that it does not have them. */
@@ -46,8 +46,8 @@ final class PrincipalKeyCreation {
     private volatile boolean planning = true;
 
     /** @param wanted the keys to create unless they exist; empty if the user has not asked for that */
-    PrincipalKeyCreation(CommandContext context, List<Named> wanted) {
-        this.context = context;
+    PrincipalKeyCreation(Site site, List<Named> wanted) {
+        this.site = site;
         this.wanted = wanted.stream().distinct().toList();
     }
 
@@ -58,7 +58,7 @@ final class PrincipalKeyCreation {
 
     /** Returns a provider of {@code keys.provider} as the restore sees it. */
     KeyProvider provider(String name) {
-        KeyProvider real = context.keys().provider(name);
+        KeyProvider real = site.keys().provider(name);
         return new KeyProvider() {
             @Override
             public String name() {
@@ -115,7 +115,7 @@ final class PrincipalKeyCreation {
     }
 
     private SecretBytes newKey(InternalKey.Cipher cipher) {
-        return SecretBytes.random(bits(cipher) / Byte.SIZE, context.random());
+        return SecretBytes.random(bits(cipher) / Byte.SIZE, site.random());
     }
 
     private static int bits(InternalKey.Cipher cipher) {
@@ -157,7 +157,7 @@ final class PrincipalKeyCreation {
             if (absent.contains(key)) {
                 ring(key).ifPresent(PrincipalKeyCreation::requireWritable);
                 notes.add("principal key \"" + key.key() + "\" will be created with "
-                        + bits(plan.serverCipher(context.cpu())) + " bits " + place(key)
+                        + bits(plan.serverCipher(site.cpu())) + " bits " + place(key)
                         + ". Back it up: the restored server does not start without it");
             } else {
                 notes.add("principal key \"" + key.key() + "\" exists already " + place(key)
@@ -190,9 +190,9 @@ final class PrincipalKeyCreation {
         planning = false;
         List<String> remarks = new ArrayList<>();
         for (Named key : wanted) {
-            try (SecretBytes made = newKey(plan.serverCipher(context.cpu()))) {
+            try (SecretBytes made = newKey(plan.serverCipher(site.cpu()))) {
                 // This is also done for a key that exists, because an interrupted run may not have made it durable.
-                context.keys().storePrincipalKey(key.provider(), key.key(), made);
+                site.keys().storePrincipalKey(key.provider(), key.key(), made);
                 try (FetchedKey stored = await(provider(key.provider()).fetch(KeyReference.named(key.key())))) {
                     if (stored.bytes().matches(made)) {
                         remarks.add("principal key \"" + key.key() + "\" was created " + place(key) + ", check value "
@@ -219,6 +219,6 @@ final class PrincipalKeyCreation {
     }
 
     private Map<String, KeyProviderSettings> settings() {
-        return context.configuration().keys().providers();
+        return site.configuration().keys().providers();
     }
 }

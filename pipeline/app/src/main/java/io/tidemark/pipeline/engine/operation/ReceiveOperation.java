@@ -5,7 +5,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.receive.Heartbeat;
 import io.tidemark.pipeline.receive.Receiver;
@@ -14,17 +14,17 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /** Streams the WAL of one cluster into its required repositories, for the command and for the daemon. */
-public record ReceiveOperation(CommandContext context, ClusterSettings cluster, ReceiveRules rules) {
+public record ReceiveOperation(Site site, ClusterSettings cluster, ReceiveRules rules) {
     /** Runs until its thread is interrupted, or fails as {@link Receiver.Refusal} says. */
     public void run(Receiver.Refusal refusal) {
-        run(refusal, new Heartbeat(context.files()));
+        run(refusal, new Heartbeat(site.files()));
     }
 
     /** Does the same, and tells the heartbeat of each step. */
     public void run(Receiver.Refusal refusal, Heartbeat heartbeat) {
-        List<Mono<Repository>> required = context.configuration().repositories(List.of()).stream()
+        List<Mono<Repository>> required = site.configuration().repositories(List.of()).stream()
                 .filter(repository -> repository.requirement() == Requirement.REQUIRED)
-                .map(repository -> Mono.defer(() -> context.open(cluster, repository)))
+                .map(repository -> Mono.defer(() -> site.open(cluster, repository)))
                 .toList();
         if (required.isEmpty()) {
             throw new UsageError(
@@ -32,18 +32,17 @@ public record ReceiveOperation(CommandContext context, ClusterSettings cluster, 
                     "set repository.<name>.required: true");
         }
         Receiver.Tools tools = new Receiver.Tools(
-                context.clock(),
-                context.files(),
-                new Compress(context.configuration().compression().level(), context.cpu()),
+                site.clock(),
+                site.files(),
+                new Compress(site.configuration().compression().level(), site.cpu()),
                 "tidemark " + ProductVersion.text(),
-                context.events(cluster),
+                site.events(cluster),
                 heartbeat);
         new Receiver(
                         rules,
-                        () -> context.connection(
-                                rules.connection() == null ? cluster.connection() : rules.connection()),
+                        () -> site.connection(rules.connection() == null ? cluster.connection() : rules.connection()),
                         required,
-                        context.postgres(),
+                        site.postgres(),
                         tools)
                 .run(refusal);
     }

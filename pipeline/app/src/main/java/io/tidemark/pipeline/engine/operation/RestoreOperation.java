@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
@@ -14,8 +15,8 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -55,7 +56,7 @@ import reactor.core.publisher.Mono;
 
 /** Restores a cluster into a new data directory: makes a plan, and carries it out. Repositories are opened when they are needed, and stay open until this is closed. */
 public final class RestoreOperation implements AutoCloseable {
-    private final CommandContext context;
+    private final Site site;
     private final ClusterSettings cluster;
     private final List<RepositorySettings> repositories;
     private final @Nullable RootExpectation root;
@@ -69,49 +70,40 @@ public final class RestoreOperation implements AutoCloseable {
     /**
      * @param repositories to ask; empty for all
      * @param root identity that the keysets must have, instead of the configured one; null for the configured one
-     * @param configuration options with which the restored server's {@code restore_command} reads the configuration of this command: {@code --config} and {@code --set}
+     * @param toCreate the principal keys that {@link #run} creates first, unless they exist
      */
     public RestoreOperation(
-            CommandContext context,
+            Site site,
+            ClusterSettings cluster,
             List<String> repositories,
             @Nullable RootExpectation root,
-            List<String> configuration) {
-        this(context, repositories, root, configuration, List.of());
-    }
-
-    /** @param toCreate the principal keys that {@link #run} creates first, unless they exist */
-    public RestoreOperation(
-            CommandContext context,
-            List<String> repositories,
-            @Nullable RootExpectation root,
-            List<String> configuration,
             List<KeyChoice.Named> toCreate) {
-        this.context = context;
-        this.creation = new PrincipalKeyCreation(context, toCreate);
-        this.cluster = context.cluster();
+        this.site = site;
+        this.creation = new PrincipalKeyCreation(site, toCreate);
+        this.cluster = cluster;
         this.root = root;
-        this.ranges = new KeptRanges(context.files());
-        List<String> carried = new ArrayList<>(configuration);
-        context.asOf().ifPresent(time -> carried.addAll(List.of(RestoreCommandLine.AS_OF, time.toString())));
+        this.ranges = new KeptRanges(site.files());
+        List<String> carried = site.carriedConfiguration();
+        site.asOf().ifPresent(time -> carried.addAll(List.of(RestoreCommandLine.AS_OF, time.toString())));
         // The options are asked for when the plan is written down. Then the repositories are open, so the accepted root
         // is known.
         RestoreCommandLine command = new RestoreCommandLine(
-                context.installation().launcher().toAbsolutePath(),
+                site.launcher().toAbsolutePath(),
                 () -> options(
                         carried,
                         cluster.name(),
                         root == null || opened.isEmpty()
                                 ? null
                                 : opened.get(0).derivations().rootHex()));
-        this.repositories = context.configuration().repositories(repositories);
+        this.repositories = site.configuration().repositories(repositories);
         this.restore = new Restore(
-                context.clock(),
-                context.cpu(),
-                context.files(),
+                site.clock(),
+                site.cpu(),
+                site.files(),
                 command,
                 keySources(),
-                reading(context.configuration()),
-                context.events());
+                reading(site.configuration()),
+                site.events());
     }
 
     /**
@@ -121,7 +113,7 @@ public final class RestoreOperation implements AutoCloseable {
      */
     public RestoreRequest following(RestoreRequest request, String primary, Consumer<Throwable> silent) {
         try {
-            return PrimaryQuestion.ask(context, request, primary);
+            return PrimaryQuestion.ask(site, request, primary);
         } catch (PostgresFailed | UsageError failure) {
             silent.accept(failure);
             return request;
@@ -141,13 +133,13 @@ public final class RestoreOperation implements AutoCloseable {
 
     /** Today's data directory says nothing about an earlier state of a bucket. */
     private SystemChoice systemChoice() {
-        return new SystemChoice(context.asOf().isPresent() ? null : localSystem(), stranger);
+        return new SystemChoice(site.asOf().isPresent() ? null : localSystem(), stranger);
     }
 
     private @Nullable LocalSystem localSystem() {
         return stranger == SystemChoice.Stranger.IGNORED
                 ? LocalSystem.in(cluster.dataDirectory())
-                : DataDirectorySystem.inUse(context, cluster);
+                : DataDirectorySystem.inUse(site, cluster);
     }
 
     /** Returns the request with a turning point as its target. The server is promoted, because a paused one would keep the locks of that transaction. */
@@ -195,7 +187,8 @@ public final class RestoreOperation implements AutoCloseable {
         Restore.Done done = restore.run(plan, offers(), progress, anew);
         return new Restore.Done(
                 done.plan(),
-                Stream.concat(done.remarks().stream(), created.stream()).toList());
+                Stream.concat(done.remarks().stream(), SERVER.of(created).stream())
+                        .toList());
     }
 
     /** Runs steps that restore the same backup more than once. What they download is kept in a directory, which the caller removes. */
@@ -256,7 +249,7 @@ public final class RestoreOperation implements AutoCloseable {
             }
             Mono<Repository> opening = opening(settings);
             try (Repository repository = await(opening)) {
-                return TurningPointSearch.find(repository, systems, along, statement, once, context.cpu());
+                return TurningPointSearch.find(repository, systems, along, statement, once, site.cpu());
             } catch (BranchUndecided undecided) {
                 throw undecided.refusal();
             } catch (RuntimeException failure) {
@@ -300,11 +293,11 @@ public final class RestoreOperation implements AutoCloseable {
      */
     private KeySources keySources() {
         return new KeySources(
-                context.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
-                context.configuration().keys().providers(),
+                site.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
+                site.configuration().keys().providers(),
                 creation::provider,
-                context.random(),
-                context.files(),
+                site.random(),
+                site.files(),
                 creation.providers(),
                 cluster.dataDirectory());
     }
@@ -318,6 +311,10 @@ public final class RestoreOperation implements AutoCloseable {
                 configuration.restore().parallel());
     }
 
+    public ClusterSettings cluster() {
+        return cluster;
+    }
+
     /** Returns the repositories that this operation asks. */
     public List<RepositorySettings> repositories() {
         return repositories;
@@ -325,9 +322,9 @@ public final class RestoreOperation implements AutoCloseable {
 
     /** Opens one of them anew; the subscriber closes it. */
     public Mono<Repository> opening(RepositorySettings settings) {
-        RepositoryAccess access = context.repositories(cluster);
+        RepositoryAccess access = site.repositories(cluster);
 
         return (root == null ? access : access.withRoot(root))
-                .open(settings.name(), settings.requirement(), ranges.over(context.store(cluster, settings)));
+                .open(settings.name(), settings.requirement(), ranges.over(site.store(cluster, settings)));
     }
 }

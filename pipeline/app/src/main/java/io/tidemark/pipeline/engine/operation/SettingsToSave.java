@@ -6,7 +6,7 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.SecretReference;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,20 +33,20 @@ final class SettingsToSave {
     private SettingsToSave() {}
 
     /** Returns the settings of the service, whose options last as long as it runs. Blocks. */
-    static SavedSettings ofService(CommandContext context, String cluster) {
-        return of(context.effective(), cluster, context.keys().publicRecoveryKeys());
+    static SavedSettings ofService(Site site, String cluster) {
+        return of(site.effective(), cluster, site.keys().publicRecoveryKeys());
     }
 
     /** Returns the settings without the command's {@code --set}, unless it cannot work without them. Blocks. */
-    static SavedSettings ofCommand(CommandContext context, String cluster) {
-        return of(lasting(context, cluster), cluster, context.keys().publicRecoveryKeys());
+    static SavedSettings ofCommand(Site site, String cluster) {
+        return of(lasting(site, cluster), cluster, site.keys().publicRecoveryKeys());
     }
 
-    private static EffectiveConfiguration lasting(CommandContext context, String cluster) {
-        EffectiveConfiguration given = context.effective();
+    private static EffectiveConfiguration lasting(Site site, String cluster) {
+        EffectiveConfiguration given = site.effective();
         try {
             EffectiveConfiguration lasting = ConfigurationReader.readAgain(
-                    given.file(), List.of(), context.engine().environment(), context.workingDirectory());
+                    given.file(), List.of(), site.engine().environment(), site.workingDirectory());
             return lasting.configuration().clusters().containsKey(cluster) ? lasting : given;
         } catch (UsageError incomplete) {
             return given;

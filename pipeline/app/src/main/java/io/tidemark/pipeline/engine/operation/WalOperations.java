@@ -16,11 +16,10 @@ import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.TdeSettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
@@ -40,14 +39,14 @@ import reactor.core.publisher.Mono;
 
 /** Builds the archiver and the fetcher of one cluster, each for any number of files. */
 public final class WalOperations {
-    private final CommandContext context;
+    private final Site site;
     private final ClusterSettings cluster;
     private final EventLog events;
 
-    public WalOperations(CommandContext context, ClusterSettings cluster) {
-        this.context = context;
+    public WalOperations(Site site, ClusterSettings cluster) {
+        this.site = site;
         this.cluster = cluster;
-        this.events = context.events(cluster);
+        this.events = site.events(cluster);
     }
 
     /** Which repositories an archiver writes to. */
@@ -69,7 +68,7 @@ public final class WalOperations {
 
     /** Builds one for a single repository, whose failure is that of the push even if it is optional. */
     public WalArchiver archiver(Origin origin, RepositorySettings repository) {
-        ConfiguredRepository one = context.archive(cluster, repository);
+        ConfiguredRepository one = site.archive(cluster, repository);
         return archiver(
                 origin,
                 List.of(new ConfiguredRepository(
@@ -77,19 +76,19 @@ public final class WalOperations {
     }
 
     private WalArchiver archiver(Origin origin, List<ConfiguredRepository> repositories) {
-        Configuration configuration = context.configuration();
+        Configuration configuration = site.configuration();
         return new WalArchiver(
                 repositories,
                 origin,
                 serverKeys(origin),
                 new PushSettings(
-                        context.node(cluster, origin.directory()),
+                        site.node(cluster, origin.directory()),
                         "tidemark " + ProductVersion.text(),
                         configuration.archivePush().deadline()),
-                new Compress(configuration.compression().level(), context.cpu()),
-                WalArchiver.RememberedAnswers.in(context.keys().memory(events)),
-                context.clock(),
-                context.files(),
+                new Compress(configuration.compression().level(), site.cpu()),
+                WalArchiver.RememberedAnswers.in(site.keys().memory(events)),
+                site.clock(),
+                site.files(),
                 events);
     }
 
@@ -99,9 +98,9 @@ public final class WalOperations {
                 repositories(repositories),
                 origin,
                 serverKeys(origin),
-                context.configuration().archiveGet(),
-                context.files(),
-                context.random(),
+                site.configuration().archiveGet(),
+                site.files(),
+                site.random(),
                 events);
     }
 
@@ -116,10 +115,10 @@ public final class WalOperations {
         return Mono.justOrEmpty(cluster.check().rpo() == null ? null : cluster.dataDirectory())
                 .filter(directory -> !Files.notExists(directory.resolve(PgControl.PATH)))
                 .flatMap(directory -> fetcher(Origin.find(directory, directory), required)
-                        .oldestUnstored(windows, context.clock().instant()))
+                        .oldestUnstored(windows, site.clock().instant()))
                 .map(age -> new Observation.Unstored(age, null))
                 .onErrorResume(failure -> Mono.just(new Observation.Unstored(Duration.ZERO, Finding.text(failure))))
-                .subscribeOn(context.files());
+                .subscribeOn(site.files());
     }
 
     /**
@@ -127,19 +126,18 @@ public final class WalOperations {
      *
      * @param connection gives only the role, because it may lead to another node; null for libpq's defaults
      */
-    public static Mono<PostgresConnection> ownServer(
-            CommandContext context, Path dataDirectory, @Nullable String connection) {
+    public static Mono<PostgresConnection> ownServer(Site site, Path dataDirectory, @Nullable String connection) {
         return Mono.fromCallable(() -> RunningServer.address(dataDirectory.toAbsolutePath())
                         .map(own -> ConnectionSettings.of(own, Map.of()).hosts().get(0))
-                        .map(host -> context.connection(connection).forReceiver(host, "tidemark promotion"))
+                        .map(host -> site.connection(connection).forReceiver(host, "tidemark promotion"))
                         .orElseThrow(() -> new PostgresFailed(
                                 "no server runs on " + dataDirectory, "start it, and run this command on its host")))
-                .subscribeOn(context.files())
-                .flatMap(settings -> context.postgres().connect(settings, SessionMode.SQL));
+                .subscribeOn(site.files())
+                .flatMap(settings -> site.postgres().connect(settings, SessionMode.SQL));
     }
 
     /** Returns a fetcher whose only repository fails because the configuration cannot be used. */
-    public static WalFetcher unconfigured(CommandContext context, Origin origin, UsageError why) {
+    public static WalFetcher unconfigured(Site site, Origin origin, UsageError why) {
         return new WalFetcher(
                 List.of(new ConfiguredRepository("?", Requirement.REQUIRED, "", Mono.error(why), Mono.error(why))),
                 origin,
@@ -149,21 +147,21 @@ public final class WalOperations {
                         () -> {
                             throw why;
                         },
-                        context.files()),
+                        site.files()),
                 new ArchiveGetSettings(Duration.ofMinutes(1), Duration.ZERO),
-                context.files(),
-                context.random(),
-                context.events());
+                site.files(),
+                site.random(),
+                site.events());
     }
 
     /** Returns what a standby's archive-get remembers between its calls. */
     public TimeMarks marks() {
-        return context.keys().memory(events);
+        return site.keys().memory(events);
     }
 
     private List<ConfiguredRepository> repositories(List<String> names) {
-        return context.configuration().repositories(names).stream()
-                .map(repository -> context.archive(cluster, repository))
+        return site.configuration().repositories(names).stream()
+                .map(repository -> site.archive(cluster, repository))
                 .toList();
     }
 
@@ -171,7 +169,7 @@ public final class WalOperations {
         return new ServerKeys(
                 origin,
                 cluster.tde(),
-                () -> context.principalKeys(StandIns.of(cluster.tde().providers()), origin.directory()),
-                context.files());
+                () -> site.principalKeys(StandIns.of(cluster.tde().providers()), origin.directory()),
+                site.files());
     }
 }

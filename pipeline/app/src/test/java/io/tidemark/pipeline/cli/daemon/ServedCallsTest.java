@@ -14,10 +14,14 @@ import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,11 +70,11 @@ final class ServedCallsTest {
     void open() throws IOException {
         file = directory.resolve("tidemark.yaml");
         write(directory.resolve("repo"));
-        service = new InForce<>(new Service(context()));
+        service = new InForce<>(new Service(site()));
         others = new OtherServices(
                 other -> {
                     opened.add(other);
-                    return context().with(other, Occasion.SERVICE, EventLog.silent());
+                    return site().with(other, Occasion.SERVICE, EventLog.silent());
                 },
                 engine.files());
         calls = new ServedCalls(service, others, new FileNotes(EventLog.silent()), engine.files());
@@ -91,9 +95,9 @@ final class ServedCallsTest {
                 """.formatted(directory, repository));
     }
 
-    private CommandContext context() {
+    private Site site() {
         return new TestCommands(directory)
-                .context(engine, EventLog.silent())
+                .site(engine, EventLog.silent())
                 .with(
                         ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory),
                         Occasion.SERVICE,
@@ -133,6 +137,22 @@ final class ServedCallsTest {
         Files.writeString(directory.resolve("box.key"), "a new key");
         assertThat(push("--set", "compression.level=5")).isInstanceOf(CallOutcome.Ended.class);
         assertThat(opened).hasSize(2);
+    }
+
+    @Test
+    void warningAboutAFile_offersCommandsWithTheCallersConfiguration() throws IOException {
+        FileNotes notes = new FileNotes(EventLog.silent());
+        calls = new ServedCalls(service, others, notes, engine.files());
+        notes.report(Event.of(new EventKind("TM-TST-001", Severity.WARN, "run `tidemark verify`"))
+                .with("file", "000000010000000000000001")
+                .with(ClusterHints.of(file, "prod", 1)));
+        Path other = Files.copy(file, directory.resolve("other.yaml"));
+
+        push("--config", other.toString());
+
+        assertThat(String.join("\n", said))
+                .contains("`tidemark verify --config " + other + "`")
+                .doesNotContain(file.toString());
     }
 
     @Test
@@ -252,13 +272,13 @@ final class ServedCallsTest {
                                     "directory: " + directory.resolve("repo"),
                                     "azure: { account: shop, container: backups, endpoint: \"" + azure.endpoint()
                                             + "\", sas: \"file:" + secret + "\" }"));
-            CommandContext daemons = context();
+            Site daemons = site();
             RepositorySettings repository =
                     daemons.configuration().repositories(List.of()).get(0);
             for (String signature : List.of("sv=1&sig=expired", "sv=1&sig=renewed")) {
                 Files.writeString(secret, signature);
-                assertThatThrownBy(() ->
-                                daemons.open(daemons.cluster(), repository).block(LONG))
+                assertThatThrownBy(() -> daemons.open(daemons.configuration().cluster(null), repository)
+                                .block(LONG))
                         .hasMessageContaining("403");
                 assertThat(azure.calls()).last().asString().endsWith(signature);
             }

@@ -111,7 +111,7 @@ final class ServedWorkTest {
         ServedWork work = new ServedWork(
                 kind,
                 new TestCommands(directory)
-                        .context(engine, event -> events.add(event.kind().code())),
+                        .site(engine, event -> events.add(event.kind().code())),
                 List.of());
         work.configure(ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory));
         return work;

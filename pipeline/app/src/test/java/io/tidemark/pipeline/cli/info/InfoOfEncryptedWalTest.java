@@ -16,6 +16,7 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
+import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.keys.PlantedRepository;
 import io.tidemark.pipeline.json.Json;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ final class InfoOfEncryptedWalTest {
         Answer<Contents> before = look();
         planted.wal(0x100, DAY, "[]");
 
-        assertThat(new InfoText(List.of(before, look())).lines())
+        assertThat(new InfoText(List.of(before, look()), ClusterHints.NONE).lines())
                 .anySatisfy(line -> assertThat(line).endsWith("elsewhere with 000000010000000000000100"));
     }
 
@@ -118,7 +119,7 @@ final class InfoOfEncryptedWalTest {
     }
 
     private List<String> text() {
-        return new InfoText(List.of(look())).lines();
+        return new InfoText(List.of(look()), ClusterHints.NONE).lines();
     }
 
     private Answer<Contents> look() {

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.cli.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.Console.Sink;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.Console.Sink;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.Severity;

@@ -8,8 +8,9 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.names.WantedName;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.find.LogEvent;
@@ -60,7 +61,9 @@ final class WalFindTextTest {
     private static String printed(WalFindText text) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-        text.print(stream, stream);
+        Console console =
+                new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, GlobalOptions.Verbosity.NORMAL);
+        text.print(console.out(), console.out());
         return out.toString(StandardCharsets.UTF_8);
     }
 

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.daemon.metrics;
 
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.inspect.page.RecoveryPage;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -18,7 +18,7 @@ public record ServiceView(Standing standing, String metrics, String page) {
     public static ServiceView of(
             CommandContext context, Clock clock, Consumer<HostMetrics> work, UnaryOperator<Standing> changed) {
         HostMetrics metrics = new HostMetrics(HostMetrics.Range.EVERYTHING, clock, context.files());
-        metrics.watch(context);
+        metrics.watch(context.site());
         work.accept(metrics);
         Standing standing = changed.apply(Flux.interval(Duration.ofMillis(10))
                 .onBackpressureDrop()

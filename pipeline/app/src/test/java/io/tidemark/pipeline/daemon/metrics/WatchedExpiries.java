@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.daemon.metrics;
 
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import reactor.core.publisher.Flux;
 
 /** Gives tests of other packages the certificates that the service watches. */
@@ -8,6 +8,6 @@ public final class WatchedExpiries {
     private WatchedExpiries() {}
 
     public static Flux<Standing.Expiry> of(CommandContext context) {
-        return Expiries.of(context);
+        return Expiries.of(context.site());
     }
 }

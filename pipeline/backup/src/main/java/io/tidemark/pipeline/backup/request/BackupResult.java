@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.config.BackupDefaults;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +82,7 @@ public record BackupResult(
      */
     public record Summaries(
             BackupDefaults.Changes changes,
-            @Json.IfPresent @Nullable String changesWhy,
+            @Json.IfPresent @Message @Nullable String changesWhy,
             long skippedBytes) {}
 
     public BackupResult {

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.sinks.StoreException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -143,8 +144,8 @@ public record Finding(
             String name,
             String subject,
             Verdict status,
-            String found,
-            @Nullable String hint) {}
+            @Message String found,
+            @Message @Nullable String hint) {}
 
     public Shown shown(ClusterHints hints) {
         return new Shown(name(), subject, verdict, hints.in(text), hint == null ? null : hints.in(hint));

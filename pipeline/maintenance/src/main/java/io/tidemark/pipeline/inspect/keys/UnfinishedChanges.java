@@ -119,11 +119,7 @@ final class UnfinishedChanges {
 
     private List<KeyChange> readPartial(ObjectName object, WalSegmentName segment, Facts facts) {
         WalSegmentSize size = facts.segmentSize(object.value());
-        SealedObjects objects = repository.objects();
-        SegmentForm form = new SegmentForm(ObjectNames.parse(object).orElseThrow(), facts);
-        Flux<ByteBuf> content = form.isEncrypted()
-                ? objects.encryptedSegments().decrypted(objects, List.of(form))
-                : objects.file(object, size.bytes(), any -> {});
+Flux<ByteBuf> content = new StoredSegments(repository.objects(), system).partial(ObjectNames.parse(object).orElseThrow(), segment, size);
         return read(segment, size, asked -> asked.equals(segment) ? content : Flux.empty());
     }
 

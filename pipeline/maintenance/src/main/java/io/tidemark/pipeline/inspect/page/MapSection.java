@@ -86,8 +86,8 @@ final class MapSection {
                 .forEach(damage ->
                         say("Damaged: " + damage + ". Take a backup, then run `tidemark verify`.", "problem"));
         map.doubts()
-                .forEach(doubt ->
-                        say(isServed ? doubt.split(": ", 2)[0] + ". `tidemark timeline` says more." : doubt, "doubt"));
+                .forEach(doubt -> say(
+                        isServed ? doubt.subject() + ". `tidemark timeline` says more." : doubt.toString(), "doubt"));
         tables(map, commands);
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.LogSearch;
+import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Doubt;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Duration;
@@ -24,7 +25,7 @@ final class Drops {
     /** After VACUUM FULL of the system catalogs, names are found only by reading all WAL. The map must not wait for that. */
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private static final String HINT = ": `tidemark wal find --dropped` searches all WAL";
+    private static final String HINT = "`tidemark wal find --dropped` searches all WAL";
 
     private Drops() {}
 
@@ -33,7 +34,7 @@ final class Drops {
      * @param doubts is given a message if drops may be left out
      */
     static List<Lane> into(
-            List<Lane> lanes, Repository repository, Inventory system, long searched, List<String> doubts) {
+            List<Lane> lanes, Repository repository, Inventory system, long searched, List<Doubt> doubts) {
         WalSegmentSize size = system.segmentSize();
         if (size == null) {
             return lanes;
@@ -46,12 +47,13 @@ final class Drops {
                 throw new DeadlinePassed("the search took longer than " + LIMIT.toSeconds() + " s");
             });
         } catch (TidemarkException | ObjectMissing why) {
-            doubts.add("what was dropped ("
-                    + String.valueOf(why.getMessage()).lines().findFirst().orElse("") + ")" + HINT);
+            doubts.add(new Doubt(
+                    "what was dropped",
+                    String.valueOf(why.getMessage()).lines().findFirst().orElse("") + "; " + HINT));
             return lanes;
         }
         if (drops.size() == MOST) {
-            doubts.add("drops before the newest " + MOST + HINT);
+            doubts.add(new Doubt("drops before the newest " + MOST, HINT));
         }
         return lanes.stream()
                 .map(lane -> lane.withDrops(drops.stream()

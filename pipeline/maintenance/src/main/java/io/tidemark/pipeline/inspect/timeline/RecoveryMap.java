@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public record RecoveryMap(
         Instant at,
         List<Lane> lanes,
-        List<String> doubts,
+        List<Doubt> doubts,
         Map<SystemIdentifier, Set<TimelineId>> abandoned,
         Rehearsals rehearsals,
         List<String> damage,
@@ -259,5 +259,13 @@ public record RecoveryMap(
     public boolean hasManySystems() {
         return production.systems().size() > 1
                 || lanes.stream().map(Lane::system).distinct().count() > 1;
+    }
+
+    /** @param detail may name objects and hosts, so the service's page leaves it out; empty if there is none */
+    public record Doubt(String subject, String detail) {
+        @Override
+        public String toString() {
+            return detail.isEmpty() ? subject : subject + ": " + detail;
+        }
     }
 }

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
+import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Doubt;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import java.time.Clock;
 import java.time.Instant;
@@ -63,7 +64,7 @@ public final class RecoveryMapReader {
         List<AuditedSystem> keys = new KeyAudit().brief(repository, info);
         Production production = new SystemLives(repository.objects(), info.systems()).production(local);
         List<Lane> lanes = new ArrayList<>();
-        List<String> doubts = new ArrayList<>();
+        List<Doubt> doubts = new ArrayList<>();
         Map<SystemIdentifier, Set<TimelineId>> abandoned = new HashMap<>();
         RecoveryWindow window = null;
         for (Inventory system : info.systems().stream()
@@ -77,7 +78,9 @@ public final class RecoveryMapReader {
             lanes.addAll(Drops.into(own, repository, system, searched, doubts));
             abandoned.put(system.system(), Set.copyOf(system.marks().abandoned()));
             try {
-                reader.inUse().parallel().forEach(one -> doubts.add("which timeline is production: " + one));
+                reader.inUse()
+                        .parallel()
+                        .forEach(one -> doubts.add(new Doubt("which timeline is production", one.toString())));
                 if (production.is(system.system())) {
                     window = reader.window();
                 }
@@ -96,7 +99,7 @@ public final class RecoveryMapReader {
     }
 
     /** Returns the timelines of a cluster that has no WAL that can be read. None of its backups can be restored. */
-    private static List<Lane> withoutWal(Inventory system, List<String> doubts) {
+    private static List<Lane> withoutWal(Inventory system, List<Doubt> doubts) {
         List<Lane> lanes = system.backups().stream()
                 .map(RootInfo.Backup::header)
                 .filter(Objects::nonNull)
@@ -116,7 +119,7 @@ public final class RecoveryMapReader {
                         List.of()))
                 .toList();
         if (!lanes.isEmpty()) {
-            doubts.add("system " + system.system() + " has backups, but no WAL that can be read");
+            doubts.add(new Doubt("system " + system.system() + " has backups, but no WAL that can be read", ""));
         }
         return lanes;
     }

@@ -23,6 +23,7 @@ import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Doubt;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Span;
@@ -54,7 +55,7 @@ final class SystemReader {
     private final Inventory system;
     private final WalSegmentSize size;
     private final ArchivedLog log;
-    private final List<String> doubts;
+    private final List<Doubt> doubts;
     private final List<Header> backups;
     private final SegmentRuns wal;
     private final Timelines timelines;
@@ -86,7 +87,7 @@ final class SystemReader {
             BadRecordSearch damagedRecords,
             Inventory system,
             WalSegmentSize size,
-            List<String> doubts) {
+            List<Doubt> doubts) {
         this.system = system;
         this.size = size;
         this.doubts = doubts;
@@ -98,8 +99,8 @@ final class SystemReader {
         this.wal = timelines.wal();
         system.histories().stream()
                 .filter(timeline -> timelines.known(timeline).isEmpty())
-                .forEach(timeline -> doubts.add(
-                        "where timeline " + timeline + " comes from is not known: its history file cannot be read"));
+                .forEach(timeline -> doubts.add(new Doubt(
+                        "where timeline " + timeline + " comes from is not known", "its history file cannot be read")));
     }
 
     /** @param searched how many of the newest segments are searched for restore points and damage */
@@ -123,7 +124,7 @@ final class SystemReader {
         times.putAll(await(Flux.fromIterable(runs())
                 .transform(sideBySideInOrder(run -> readTimes(run).map(read -> Map.entry(run, read)), AT_ONCE, 1))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue)));
-        log.unreadable().forEach((segment, why) -> doubts.add("what segment " + segment + " says: " + why));
+        log.unreadable().forEach((segment, why) -> doubts.add(new Doubt("what segment " + segment + " says", why)));
         return shown.stream().map(this::lane).toList();
     }
 
@@ -168,14 +169,15 @@ final class SystemReader {
             left -= count;
         }
         if (left <= 0) {
-            doubts.add("restore points are shown only for the newest " + searched
-                    + " segments of WAL: `tidemark timeline` shows all");
+            doubts.add(new Doubt(
+                    "restore points are shown only for the newest " + searched + " segments of WAL",
+                    "`tidemark timeline` shows all"));
         }
         found.addAll(awaitList(log.search(asked, LogSpan.Order.NEWEST_FIRST, SystemReader::isTelling)));
         found.stream()
                 .filter(segment -> segment.facts().isCut(LogFacts.Part.RESTORE_POINTS))
-                .forEach(segment ->
-                        doubts.add("segment " + segment.segment() + " has more restore points than are shown"));
+                .forEach(segment -> doubts.add(
+                        new Doubt("segment " + segment.segment() + " has more restore points than are shown", "")));
     }
 
     private static boolean isTelling(LogFacts facts) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.convert;
 
+import io.tidemark.pipeline.hint.Message;
 import java.util.List;
 
 /**
@@ -18,7 +19,7 @@ public record ConvertReport(
         long converted,
         List<String> closed,
         long closedCount,
-        List<String> problems,
+        @Message List<String> problems,
         long problemCount) {
 
     public ConvertReport {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.copy;
 
+import io.tidemark.pipeline.hint.Message;
 import java.util.List;
 
 /**
@@ -22,8 +23,8 @@ public record CopyReport(
         long present,
         List<String> backups,
         List<String> holds,
-        List<String> notCopied,
-        List<String> problems,
+        @Message List<String> notCopied,
+        @Message List<String> problems,
         long problemCount) {
 
     public CopyReport {

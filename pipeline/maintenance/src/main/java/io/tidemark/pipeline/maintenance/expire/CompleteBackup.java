@@ -60,6 +60,6 @@ record CompleteBackup(Inventory system, Backup backup, Header header) {
     }
 
     Outcome is(Fate fate, List<String> reasons, @Nullable Instant until) {
-        return new Outcome(label(), system.system(), fate, reasons, until);
+        return new Outcome(label(), system.system(), fate, reasons, until, null);
     }
 }

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
+import io.tidemark.pipeline.maintenance.retention.Objection;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import java.time.Instant;
@@ -162,7 +163,7 @@ public final class Expiry {
             return false;
         }
         outcomes.putIfAbsent(
-                named, new Outcome(named, system.system(), Fate.REMOVED, List.of("it was removed before"), null));
+                named, new Outcome(named, system.system(), Fate.REMOVED, List.of("it was removed before"), null, null));
         return true;
     }
 
@@ -177,9 +178,10 @@ public final class Expiry {
             if (verdict.kept()) {
                 outcomes.put(
                         backup.label(),
-                        tombstone == null
-                                ? backup.is(Fate.KEPT, reasons, null)
-                                : decide(backup, tombstone, Verdict.UNDO, reasons));
+                        (tombstone == null
+                                        ? backup.is(Fate.KEPT, reasons, null)
+                                        : decide(backup, tombstone, Verdict.UNDO, reasons))
+                                .because(verdict.objection()));
             } else if (marks.size() == most) {
                 outcomes.put(backup.label(), backup.is(Fate.EXPIRED, reasons, null));
             } else {
@@ -193,7 +195,8 @@ public final class Expiry {
                 outcomes.put(
                         backup.label(),
                         mark == null
-                                ? backup.is(Fate.KEPT, List.of("it is held"), null)
+                                ? backup.is(Fate.KEPT, List.of(Objection.HELD.text()), null)
+                                        .because(Objection.HELD)
                                 : backup.is(Fate.EXPIRED, reasons, mark.until()));
                 if (mark != null) {
                     marks.put(backup.label(), mark);
@@ -218,7 +221,8 @@ public final class Expiry {
         backup.confirm();
         UnfinishedBackups running = Sweep.running(backup.system(), over);
         if (removal(backup).isHeld()) {
-            return decide(backup, tombstone, Verdict.UNDO, List.of("it is held"));
+            return decide(backup, tombstone, Verdict.UNDO, List.of(Objection.HELD.text()))
+                    .because(Objection.HELD);
         }
         BackupLabel user = running.userOf(backup.label());
         return user == null

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.needs.WalStretch;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.maintenance.retention.Objection;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Verdict;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
@@ -99,9 +100,15 @@ final class ExpiryPlan {
                 .filter(other -> other.backup().isKept() && !other.label().equals(unwanted.label()))
                 .map(CompleteBackup::dated)
                 .toList();
-        Optional<String> objection =
-                known.production().problem().or(() -> proof.objection(unwanted.dated(), others, known.latest(), now));
-        return new Verdict(unwanted.dated(), objection.isPresent(), List.of(objection.orElse(Tombstone.BY_LABEL)));
+        Optional<String> doubt = known.production().problem();
+        Optional<Objection> objection =
+                doubt.isPresent() ? Optional.empty() : proof.objection(unwanted.dated(), others, known.latest(), now);
+        Optional<String> reason = doubt.or(() -> objection.map(Objection::text));
+        return new Verdict(
+                unwanted.dated(),
+                reason.isPresent(),
+                List.of(reason.orElse(Tombstone.BY_LABEL)),
+                objection.orElse(null));
     }
 
     /** Returns null if no backup is sound. Then all WAL stays. */

@@ -2,7 +2,9 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.retention.Objection;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ public record ExpiryReport(
         long deletedBytes,
         long deletedSegments,
         List<String> left,
-        List<String> problems,
+        @Message List<String> problems,
         List<String> refused,
         long refusedCount) {
 
@@ -50,8 +52,13 @@ public record ExpiryReport(
             BackupLabel label,
             SystemIdentifier system,
             Fate fate,
-            List<String> reasons,
-            @Json.IfPresent @Nullable Instant until) {
+            @Message List<String> reasons,
+            @Json.IfPresent @Nullable Instant until,
+            @Json.Hidden @Nullable Objection objection) {
+        Outcome because(@Nullable Objection why) {
+            return new Outcome(label, system, fate, reasons, until, why);
+        }
+
         public Outcome {
             reasons = List.copyOf(reasons);
         }

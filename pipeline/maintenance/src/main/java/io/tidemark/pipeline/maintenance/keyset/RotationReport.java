@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
 import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import java.util.List;
 
@@ -34,5 +35,5 @@ public record RotationReport(
     }
 
     /** An optional repository that could not be reached, with the reason. */
-    public record Behind(String repository, String why) {}
+    public record Behind(String repository, @Message String why) {}
 }

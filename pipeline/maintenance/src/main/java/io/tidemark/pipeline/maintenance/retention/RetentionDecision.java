@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which backups and which WAL a policy keeps, and why.
@@ -32,7 +33,15 @@ public record RetentionDecision(
      *
      * @param reasons in words for people: all rules that keep it, or why none does
      */
-    public record Verdict(DatedBackup backup, boolean kept, List<String> reasons) {
+    public record Verdict(
+            DatedBackup backup,
+            boolean kept,
+            List<String> reasons,
+            @Nullable Objection objection) {
+        public Verdict(DatedBackup backup, boolean kept, List<String> reasons) {
+            this(backup, kept, reasons, null);
+        }
+
         public Verdict {
             reasons = List.copyOf(reasons);
         }

@@ -30,12 +30,6 @@ import org.jspecify.annotations.Nullable;
  * It does no I/O.
  */
 public final class RetentionProof {
-    /** Two of the {@link #objection}s. */
-    public static final String HELD = "it is held";
-
-    public static final String WINDOW_NEEDS_IT =
-            "no other backup reaches all moments of retention.window that it reaches";
-
     private final RetentionPolicy policy;
     private final List<KnownTimeline> timelines;
     private final List<KnownTimeline> lines;
@@ -130,14 +124,14 @@ public final class RetentionProof {
      * @param others those that have not expired
      * @param latest where a restore of the latest state ends; null if that is not known
      */
-    public Optional<String> objection(
+    public Optional<Objection> objection(
             DatedBackup unwanted, List<DatedBackup> others, @Nullable SystemTimeline latest, Instant now) {
         if (unwanted.held()) {
-            return Optional.of(HELD);
+            return Optional.of(Objection.HELD);
         }
         if (newestSound(others, other -> other.system().equals(latest == null ? unwanted.system() : latest.system()))
                 .isEmpty()) {
-            return Optional.of("no other sound backup would be left");
+            return Optional.of(Objection.LAST_SOUND_BACKUP);
         }
         if (newestSound(List.of(unwanted), any -> true).isEmpty()) {
             return Optional.empty();
@@ -148,14 +142,14 @@ public final class RetentionProof {
                     && opensMoments(unwanted, base)
                     && newestSound(others, other -> replaces(other, unwanted, base) || isInWindow(other, base))
                             .isEmpty()) {
-                return Optional.of("no other backup reaches the latest state");
+                return Optional.of(Objection.LATEST_STATE_NEEDS_IT);
             }
         }
         List<DatedBackup> all =
                 Stream.concat(others.stream(), Stream.of(unwanted)).toList();
         boolean isNeeded = policy.hasWindow()
                 && decide(all, now).window().stream().anyMatch(base -> isNeeded(unwanted, others, base));
-        return Optional.of(WINDOW_NEEDS_IT).filter(why -> isNeeded);
+        return Optional.of(Objection.WINDOW_NEEDS_IT).filter(why -> isNeeded);
     }
 
     private boolean isNeeded(DatedBackup backup, List<DatedBackup> others, WindowNeeds.Base base) {

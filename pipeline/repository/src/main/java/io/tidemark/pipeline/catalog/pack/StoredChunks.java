@@ -188,9 +188,11 @@ public final class StoredChunks {
 
     private static IntegrityFailed failed(
             ObjectName pack, ChunkReference chunk, String what, @Nullable Throwable cause) {
-        return new IntegrityFailed(
+        IntegrityFailed failure = new IntegrityFailed(
                 "chunk at " + chunk.offset() + "+" + chunk.storedLength() + " of " + pack + ", expected to have "
                         + chunk.length() + " bytes, " + what,
                 cause);
+        failure.blame(pack);
+        return failure;
     }
 }

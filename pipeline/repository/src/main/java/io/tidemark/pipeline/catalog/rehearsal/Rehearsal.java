@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.hint.Message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -36,7 +37,7 @@ public record Rehearsal(
         @Nullable BackupLabel backup,
         @Nullable Measured measured,
         int checks,
-        @Nullable String problem,
+        @Message @Nullable String problem,
         @Nullable SystemIdentifier system) {
     public static final String KIND = "rehearsal";
     private static final int FORMAT = 1;

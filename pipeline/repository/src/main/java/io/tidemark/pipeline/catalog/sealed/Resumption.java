@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.catalog.sealed;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectName;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

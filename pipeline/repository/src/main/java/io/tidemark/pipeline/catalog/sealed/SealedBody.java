@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.catalog.sealed;
 
-import java.util.function.UnaryOperator;
-import java.util.concurrent.atomic.AtomicReference;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
@@ -10,9 +8,11 @@ import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.stage.FactsFrame;
 import io.tidemark.pipeline.stage.SealStage;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -53,7 +53,10 @@ public final class SealedBody {
 
         /** Emits the metadata and the footer, which follow the compressed frames. */
         public Mono<ByteBuf> metadata(Mono<Facts> facts) {
-            return (seal == null ? facts : turn.then(facts)).map(amendment).doOnNext(made).map(all -> FactsFrame.write(all.toJson()));
+            return (seal == null ? facts : turn.then(facts))
+                    .map(amendment)
+                    .doOnNext(made)
+                    .map(all -> FactsFrame.write(all.toJson()));
         }
 
         /** Encrypts with the repository's key, bound to the object's name. */
@@ -112,7 +115,8 @@ public final class SealedBody {
      *     expanded file, or what {@link Facts#digestOfFrames} says
      */
     public static SealedBody ofFrames(Supplier<Flux<ByteBuf>> frames, Supplier<Facts> facts) {
-        return of(attempt -> attempt.encrypt(Flux.defer(frames).concatWith(attempt.metadata(Mono.fromSupplier(facts)))));
+        return of(
+                attempt -> attempt.encrypt(Flux.defer(frames).concatWith(attempt.metadata(Mono.fromSupplier(facts)))));
     }
 
     /**
@@ -122,12 +126,14 @@ public final class SealedBody {
      * @param frame lent; it must not change while the body is used
      */
     public static SealedBody ofSmallFrame(byte[] frame, Facts facts) {
-        return of(attempt -> attempt.encryptOnThisThread(Buffers.of(frame).concatWith(attempt.metadata(Mono.just(facts)))));
+        return of(attempt ->
+                attempt.encryptOnThisThread(Buffers.of(frame).concatWith(attempt.metadata(Mono.just(facts)))));
     }
 
     /** Makes a body of the content of another object, which has its facts and its footer already. */
     public static SealedBody ofContent(Supplier<Flux<ByteBuf>> content, Facts facts) {
-        return new SealedBody(attempt -> attempt.encrypt(Flux.defer(content)), facts, UnaryOperator.identity(), Mono.empty());
+        return new SealedBody(
+                attempt -> attempt.encrypt(Flux.defer(content)), facts, UnaryOperator.identity(), Mono.empty());
     }
 
     /** Returns the same body with one fact added or replaced. */

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.layout.Forms;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.SealStage;
@@ -293,6 +294,9 @@ public final class SealedObjects {
 
     /** Only a pack is never missing for a good reason while a reader wants it. */
     private <T> Mono<T> told(ObjectName name, Throwable why) {
+        if (why instanceof TidemarkException failure) {
+            failure.blame(name);
+        }
         boolean isNews = Unreadable.isDamaged(why)
                 || why instanceof ObjectMissing && ObjectNames.parse(name).orElse(null) instanceof CatalogName.Pack;
         return (isNews ? met(name) : Mono.<Void>empty()).then(Mono.error(why));

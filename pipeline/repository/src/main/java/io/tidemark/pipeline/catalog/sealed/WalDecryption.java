@@ -1,12 +1,13 @@
 package io.tidemark.pipeline.catalog.sealed;
 
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.netty.buffer.ByteBuf;
-import java.util.function.BiConsumer;
-import reactor.core.publisher.Flux;
-import java.util.List;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.sinks.ObjectName;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import reactor.core.publisher.Flux;
+
 /** Decrypts WAL segments that were archived without their key, and so are still encrypted by pg_tde. */
 @FunctionalInterface
 public interface WalDecryption {
@@ -23,5 +24,9 @@ public interface WalDecryption {
      * @return the buffers of {@code use}. Fails with {@link KeysFailed} if no key is available, and with {@code IntegrityFailed} if the result is
      *     not WAL, or if two objects differ
      */
-    Flux<ByteBuf> read(SealedObjects objects, List<SegmentForm> forms, BiConsumer<ObjectName, Throwable> passedOver, BiFunction<ObjectName, Flux<ByteBuf>, Flux<ByteBuf>> use);
+    Flux<ByteBuf> read(
+            SealedObjects objects,
+            List<SegmentForm> forms,
+            BiConsumer<ObjectName, Throwable> passedOver,
+            BiFunction<ObjectName, Flux<ByteBuf>, Flux<ByteBuf>> use);
 }

@@ -1,28 +1,23 @@
 package io.tidemark.pipeline.catalog.segments;
 
-import java.util.function.Consumer;
-import io.tidemark.pipeline.wal.WalFileName;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.wal.SegmentCheck;
-import java.util.HashMap;
-import static io.tidemark.sinks.InTurn.inTurn;
-import static java.util.Objects.requireNonNull;
-
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.Resumption;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.ForeignObject;
+import io.tidemark.pipeline.wal.SegmentCheck;
+import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -145,9 +140,13 @@ public final class StoredSegments {
     public Flux<ByteBuf> content(WalSegmentName segment, WalSegmentSize size, Consumer<Facts> verified) {
         return Flux.defer(() -> {
             ObjectName own = objectOf(segment);
-            WalFileReader reader = new WalFileReader(objects, system, size, new WalFileName.Segment(segment), new OneFlow(own, size, verified));
+            WalFileReader reader = new WalFileReader(
+                    objects, system, size, new WalFileName.Segment(segment), new OneFlow(own, size, verified));
             // The segment may be archived, and its pieces deleted, before they are listed.
-            return reader.read(own).onErrorResume(why -> streamedSize != null && why instanceof ObjectMissing, why -> reader.readExactly(own));
+            return reader.read(own)
+                    .onErrorResume(
+                            why -> streamedSize != null && why instanceof ObjectMissing,
+                            why -> reader.readExactly(own));
         });
     }
 
@@ -201,8 +200,15 @@ public final class StoredSegments {
         return objects.names(ObjectNames.segment(system, segment).value() + ".")
                 .flatMapIterable(name -> ObjectNames.parse(name).stream().toList())
                 .filter(name -> name.kind() == CatalogName.Kind.PARTIAL || name.kind() == CatalogName.Kind.AS_FOUND)
-                .map(name -> Flux.defer(() -> new WalFileReader(objects, system, size, new WalFileName.Partial(segment), new OneFlow(name.objectName(), size, facts -> {})).readPartial(name))
-                        .onErrorComplete(ObjectMissing.class));
+.map(name -> partial(name, segment, size).onErrorComplete(ObjectMissing.class));
+}
+
+/** Emits the content of one of them. Fails with {@link ObjectMissing} if the object holds a complete segment. */
+public Flux<ByteBuf> partial(CatalogName name, WalSegmentName segment, WalSegmentSize size) {
+return Flux.defer(() -> {
+OneFlow receiver = new OneFlow(name.objectName(), size, facts -> {});
+return new WalFileReader(objects, system, size, new WalFileName.Partial(segment), receiver).readPartial(name);
+});
     }
 
     /** Both errors come before the first byte. */
@@ -221,8 +227,12 @@ public final class StoredSegments {
         return objects.names(normal.value() + ".").collectList().flatMap(others -> {
             return others.stream().anyMatch(name -> name.value().startsWith(ObjectNames.againPrefix(normal)))
                     ? objects.seconds().find(normal, why).flatMap(this::form).map(List::of)
-                    : WalFileReader.encryptedForms(objects, why instanceof ObjectMissing ? others : List.of(), SegmentCheck.Extent.WHOLE, new HashMap<>(), why);
+                    : WalFileReader.encryptedForms(
+                            objects,
+                            why instanceof ObjectMissing ? others : List.of(),
+                            SegmentCheck.Extent.WHOLE,
+                            new HashMap<>(),
+                            why);
         });
     }
-
 }

@@ -1,31 +1,32 @@
 package io.tidemark.pipeline.catalog.segments;
 
-import io.tidemark.sinks.ObjectMissing;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.crypto.postgres.WalSegmentSize;
-import reactor.core.publisher.Mono;
-import java.util.Map;
-import io.tidemark.pipeline.catalog.sealed.SegmentForm;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import java.util.function.Function;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import reactor.core.publisher.Flux;
-import io.tidemark.pipeline.wal.WalFileName;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import java.util.List;
-import java.util.function.IntFunction;
-import java.util.LinkedHashMap;
-import io.tidemark.pipeline.failure.ForeignObject;
-import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.sinks.ObjectName;
-import io.netty.buffer.ByteBuf;
-import java.util.Optional;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.wal.TimelineHistory;
 import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SegmentForm;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.failure.ForeignObject;
+import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.sinks.ObjectMissing;
+import io.tidemark.sinks.ObjectName;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
 /**
  * Reads one archived WAL file in whichever form the repository has it. Recovery, planning, searching and {@code verify} all read through this
  * class, so they agree on what is there. It tries these forms, in this order:
@@ -39,7 +40,8 @@ import io.tidemark.pipeline.wal.SegmentCheck.Extent;
  *
  * <p>A partial segment never stands for a complete one. The methods fail with {@link ObjectMissing} only if the file is there in no form.
  */
-public record WalFileReader(SealedObjects objects, SystemIdentifier system, WalSegmentSize size, WalFileName file, Receiver receiver) {
+public record WalFileReader(
+        SealedObjects objects, SystemIdentifier system, WalSegmentSize size, WalFileName file, Receiver receiver) {
     /** Takes the file. The reader returns the buffers that its receiver returns. */
     public interface Receiver {
         /** Reads one form. If that fails because of the form, this is called again with the next one. */
@@ -48,8 +50,8 @@ public record WalFileReader(SealedObjects objects, SystemIdentifier system, WalS
         /** Emits the pieces that may stand for the segment after this failure; empty if none may. */
         Mono<StreamedSegments.Cover> pieces(WalSegmentName segment, Throwable failure);
 
-/** Sees the metadata of an archived object that was read to its end. */
-default void verified(Facts metadata) {}
+        /** Sees the metadata of an archived object that was read to its end. */
+        default void verified(Facts metadata) {}
     }
 
     /**
@@ -64,11 +66,15 @@ default void verified(Facts metadata) {}
             return archived(own);
         }
         StreamedSegments streamed = new StreamedSegments(objects, system);
-        return archived(own).onErrorResume(Unreadable::isDamagedOrWithoutKey, why -> receiver.pieces(segment.name(), why)
-                .switchIfEmpty(Mono.error(why))
-                .flatMapMany(cover -> receiver.receive(new Form(cover.last().objectName(), streamed.content(cover), Map.of()))
-                        // The pieces are deleted when the segment has been archived.
-                        .onErrorResume(ObjectMissing.class, deleted -> archived(own))));
+        return archived(own)
+                .onErrorResume(
+                        Unreadable::isDamagedOrWithoutKey,
+                        why -> receiver.pieces(segment.name(), why)
+                                .switchIfEmpty(Mono.error(why))
+                                .flatMapMany(cover -> receiver.receive(
+                                                new Form(cover.last().objectName(), streamed.content(cover), Map.of()))
+                                        // The pieces are deleted when the segment has been archived.
+                                        .onErrorResume(ObjectMissing.class, deleted -> archived(own))));
     }
 
     /** Reads exactly this object, which must not be encrypted by pg_tde. */
@@ -79,53 +85,86 @@ default void verified(Facts metadata) {}
     /** Reads a {@code .partial} file. Fails if two servers have archived different ones. */
     public Flux<ByteBuf> readPartial() {
         WalSegmentName segment = file.segment().orElseThrow();
-        return objects.names(ObjectNames.segment(system, segment).value() + ".").collectList().flatMapMany(names -> {
-            String partial = ObjectNames.partialPrefix(system, segment);
-            return onlyContent(names, partial, count -> count + " different files " + file + " are in " + objects.store().location())
-.switchIfEmpty(Mono.error(() -> new ObjectMissing(file + " is not in " + objects.store().location(), null)))
-.flatMapMany(this::readExactly)
-.onErrorResume(ObjectMissing.class, why -> encrypted(names, Extent.PARTIAL, why));
-        });
+        return objects.names(ObjectNames.segment(system, segment).value() + ".")
+                .collectList()
+                .flatMapMany(names -> {
+                    String partial = ObjectNames.partialPrefix(system, segment);
+                    return onlyContent(
+                                    names,
+                                    partial,
+                                    count -> count + " different files " + file + " are in "
+                                            + objects.store().location())
+                            .switchIfEmpty(Mono.error(() -> new ObjectMissing(
+                                    file + " is not in " + objects.store().location(), null)))
+                            .flatMapMany(this::readExactly)
+                            .onErrorResume(ObjectMissing.class, why -> encrypted(names, Extent.PARTIAL, why));
+                });
     }
 
     /** Reads one of the objects of a {@code .partial} file, which pg_tde may still encrypt. */
     Flux<ByteBuf> readPartial(CatalogName name) {
         return name.original() instanceof CatalogName.AsFound
-                ? encrypted(List.of(name.objectName()), Extent.PARTIAL, new ObjectMissing(name.objectName() + " is a complete segment", null))
+                ? encrypted(
+                        List.of(name.objectName()),
+                        Extent.PARTIAL,
+                        new ObjectMissing(name.objectName() + " is a complete segment", null))
                 : archived(name.objectName());
     }
 
     private Flux<ByteBuf> archived(ObjectName own) {
-        return readExactly(own).onErrorResume(Unreadable::isDamagedOrMissing, why -> objects.names(own.value() + ".").collectList().flatMapMany(others -> beside(own, others, why)));
+        return readExactly(own)
+                .onErrorResume(
+                        Unreadable::isDamagedOrMissing,
+                        why -> objects.names(own.value() + ".")
+                                .collectList()
+                                .flatMapMany(others -> beside(own, others, why)));
     }
 
     private Flux<ByteBuf> beside(ObjectName own, List<ObjectName> others, Throwable why) {
         String again = ObjectNames.againPrefix(own);
-        if (why instanceof ObjectMissing && others.stream().noneMatch(name -> name.value().startsWith(again))) {
+        if (why instanceof ObjectMissing
+                && others.stream().noneMatch(name -> name.value().startsWith(again))) {
             return encrypted(others, Extent.WHOLE, why);
         }
-        Throwable damage = why instanceof ObjectMissing ? new ForeignObject(own + " is gone, but it was damaged or forged before", null) : why;
-        return onlyContent(others, again, count -> own + " in " + objects.store().location() + " is damaged or forged, and " + count + " different files are stored beside it")
-.switchIfEmpty(objects.met(own).then(Mono.error(damage)))
-.flatMapMany(copy -> from(copy, Map.of(own, damage)));
+        Throwable damage = why instanceof ObjectMissing
+                ? new ForeignObject(own + " is gone, but it was damaged or forged before", null)
+                : why;
+        return onlyContent(
+                        others,
+                        again,
+                        count -> own + " in " + objects.store().location() + " is damaged or forged, and " + count
+                                + " different files are stored beside it")
+                .switchIfEmpty(objects.met(own).then(Mono.error(damage)))
+                .flatMapMany(copy -> from(copy, Map.of(own, damage)));
     }
 
     /** Emits a sound one of the objects with this prefix; empty if there is none. Fails if they have several contents. */
     private Mono<ObjectName> onlyContent(List<ObjectName> names, String prefix, IntFunction<String> conflict) {
         return Flux.fromIterable(names)
                 .filter(name -> name.value().startsWith(prefix))
-                .transform(inTurn(name -> objects.verified(name).map(facts -> Map.entry(facts.sha256(), name)).onErrorComplete(Unreadable::isDamagedOrMissing), 1))
+                .transform(inTurn(
+                        name -> objects.verified(name)
+                                .map(facts -> Map.entry(facts.sha256(), name))
+                                .onErrorComplete(Unreadable::isDamagedOrMissing),
+                        1))
                 .distinct(Map.Entry::getKey)
                 .map(Map.Entry::getValue)
                 .collectList()
-                .flatMap(sound -> sound.size() > 1 ? Mono.error(new IntegrityFailed(conflict.apply(sound.size()))) : Flux.fromIterable(sound).next());
+                .flatMap(sound -> sound.size() > 1
+                        ? Mono.error(new IntegrityFailed(conflict.apply(sound.size())))
+                        : Flux.fromIterable(sound).next());
     }
 
     private Flux<ByteBuf> encrypted(List<ObjectName> names, Extent extent, Throwable ifNone) {
         return Flux.defer(() -> {
             Map<ObjectName, Throwable> corrupt = new LinkedHashMap<>();
             return encryptedForms(objects, names, extent, corrupt, ifNone)
-                    .flatMapMany(forms -> objects.walDecryption().read(objects, forms, corrupt::put, (name, content) -> receiver.receive(new Form(name, content, corrupt))));
+                    .flatMapMany(forms -> objects.walDecryption()
+                            .read(
+                                    objects,
+                                    forms,
+                                    corrupt::put,
+                                    (name, content) -> receiver.receive(new Form(name, content, corrupt))));
         });
     }
 
@@ -134,7 +173,12 @@ default void verified(Facts metadata) {}
      *
      * @param corrupt gets those whose metadata cannot be read. If no other is left, the first of these failures is reported
      */
-    static Mono<List<SegmentForm>> encryptedForms(SealedObjects objects, List<ObjectName> names, Extent extent, Map<ObjectName, Throwable> corrupt, Throwable ifNone) {
+    static Mono<List<SegmentForm>> encryptedForms(
+            SealedObjects objects,
+            List<ObjectName> names,
+            Extent extent,
+            Map<ObjectName, Throwable> corrupt,
+            Throwable ifNone) {
         return Flux.fromIterable(names)
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .filter(name -> name.original() instanceof CatalogName.AsFound)
@@ -147,12 +191,14 @@ default void verified(Facts metadata) {}
                 .filter(form -> form.extent() == extent)
                 .collectList()
                 .filter(forms -> !forms.isEmpty())
-                .switchIfEmpty(Mono.error(() -> corrupt.values().stream().findFirst().orElse(ifNone)));
+                .switchIfEmpty(
+                        Mono.error(() -> corrupt.values().stream().findFirst().orElse(ifNone)));
     }
 
     private Flux<ByteBuf> from(ObjectName name, Map<ObjectName, Throwable> passedOver) {
         long limit = file.segment().isPresent() ? size.bytes() : TimelineHistory.MAX_BYTES;
-        return Flux.defer(() -> receiver.receive(new Form(name, objects.exactly().file(name, limit, facts -> accept(name, facts)), passedOver)));
+        return Flux.defer(() -> receiver.receive(new Form(
+                name, objects.exactly().file(name, limit, facts -> accept(name, facts)), passedOver)));
     }
 
     /**
@@ -163,10 +209,9 @@ default void verified(Facts metadata) {}
         if (facts.text("state").equals(Optional.of(WalState.AS_FOUND.toString()))) {
             throw new IntegrityFailed(name + " is still encrypted by pg_tde, but an object with this name must not be");
         }
-        if (file.segment().isPresent()
-                && facts.size() != size.bytes()) {
-            throw new IntegrityFailed(name + " holds " + facts.size() + " bytes, but a segment of this cluster has "
-                    + size.bytes());
+        if (file.segment().isPresent() && facts.size() != size.bytes()) {
+            throw new IntegrityFailed(
+                    name + " holds " + facts.size() + " bytes, but a segment of this cluster has " + size.bytes());
         }
         if (facts.size() == 0) {
             throw new IntegrityFailed(name + " holds an empty file");

@@ -1,7 +1,7 @@
 /**
  * Reads WAL segments and history files from a repository, in each form in which it can hold them: archived, still encrypted by pg_tde,
  * or streamed.
- * Start with {@link io.tidemark.pipeline.catalog.segments.StoredSegments}.
+ * Start with {@link io.tidemark.pipeline.catalog.segments.StoredSegments}; {@code WalFileReader} has the order of the forms.
  * Source: docs/FORMAT.md.
  */
 @NullMarked

@@ -33,7 +33,8 @@ public record LastSegment(
         @Nullable CorruptSegment corrupt) {
 
     /** Reads the last segment of one branch of the WAL. */
-    record Reader(RestoreSource source, Restorable held, WalSegmentSize size, WalBranch branch, EncryptedWalCheck asFound) {
+    record Reader(
+            RestoreSource source, Restorable held, WalSegmentSize size, WalBranch branch, EncryptedWalCheck asFound) {
         LastSegment read(TimelinePath path, RecoveryTarget target) {
             WalSegmentName through = held.unarchived().archivedThrough(branch.wal(), path, size);
             try {

@@ -26,10 +26,10 @@ import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.history.WalSurvey;
+import io.tidemark.pipeline.restore.log.EncryptedWalCheck;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.TargetSearch;
-import io.tidemark.pipeline.restore.log.EncryptedWalCheck;
 import io.tidemark.pipeline.restore.log.WalProof;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -178,7 +178,8 @@ public final class RestorePlanner {
      * @param aimed the goal. Its target is a position if a transaction or a restore point was found in the WAL
      * @param why why the timeline in {@code aimed} was chosen; null if no timeline was chosen yet
      */
-    private Draft chooseAndCheck(StoredCluster cluster, RecoveryGoal aimed, @Nullable String why, EncryptedWalCheck asFound) {
+    private Draft chooseAndCheck(
+            StoredCluster cluster, RecoveryGoal aimed, @Nullable String why, EncryptedWalCheck asFound) {
         Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
         TargetChoice choosing = new TargetChoice(timelines, cluster.backups(), aimed);
         TargetChoice.Choice chosen = choosing.choose();

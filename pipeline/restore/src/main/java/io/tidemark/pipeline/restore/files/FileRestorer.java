@@ -323,20 +323,34 @@ public final class FileRestorer {
         return Flux.fromIterable(zeros)
                 .transform(inTurn(part -> writeZeros(part, change, into)))
                 .thenMany(Flux.fromIterable(ChunkRun.of(stored.keySet(), reading.rangeBytes())))
-                .transform(sideBySide(run -> out(file, run, stored, parts.pages(), change, into), reading.parallel(), 1))
+                .transform(
+                        sideBySide(run -> out(file, run, stored, parts.pages(), change, into), reading.parallel(), 1))
                 .then();
     }
 
     /** A restore's files: get, decrypt, expand, check, encrypt as pg_tde does, and write. Several runs of chunks do this side by side. */
-    private Mono<Void> out(StoredFile file, ChunkRun run, Map<ChunkReference, Part> parts, PageList pages, FileChange change, SafeDirectory.OpenFile into) {
+    private Mono<Void> out(
+            StoredFile file,
+            ChunkRun run,
+            Map<ChunkReference, Part> parts,
+            PageList pages,
+            FileChange change,
+            SafeDirectory.OpenFile into) {
         ChunkMemory buffers = change == FileChange.NONE ? memory : arrays;
-        return chunks.getAndDecrypt(run, frames -> Flux.fromIterable(run.chunks()).transform(sideBySide(chunk -> {
-            Part part = requireNonNull(parts.get(chunk));
-            return chunks.expand(run, frames, chunk, buffers)
-                    .doOnNext(plain -> checkPages(file, part, pages, plain))
-                    .flatMap(plain -> encryptAndWrite(part, change, plain, into).thenReturn(plain))
-                    .doOnNext(buffers::giveBack);
-        }, ChunkReader.EXPANDED_AT_ONCE)).then());
+        return chunks.getAndDecrypt(
+                run,
+                frames -> Flux.fromIterable(run.chunks())
+                        .transform(sideBySide(
+                                chunk -> {
+                                    Part part = requireNonNull(parts.get(chunk));
+                                    return chunks.expand(run, frames, chunk, buffers)
+                                            .doOnNext(plain -> checkPages(file, part, pages, plain))
+                                            .flatMap(plain -> encryptAndWrite(part, change, plain, into)
+                                                    .thenReturn(plain))
+                                            .doOnNext(buffers::giveBack);
+                                },
+                                ChunkReader.EXPANDED_AT_ONCE))
+                        .then());
     }
 
     private Mono<?> encryptAndWrite(Part part, FileChange change, ByteBuffer plain, SafeDirectory.OpenFile into) {

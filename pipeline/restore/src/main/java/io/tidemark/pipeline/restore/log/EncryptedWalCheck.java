@@ -1,15 +1,11 @@
 package io.tidemark.pipeline.restore.log;
 
-import io.tidemark.pipeline.tde.EncryptedWal;
-import java.util.concurrent.atomic.AtomicLong;
-import io.tidemark.pipeline.stage.Buffers;
-import io.netty.buffer.ByteBuf;
-import io.tidemark.pipeline.wal.WalPageHeader;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
+import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -21,11 +17,12 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.tde.EncryptedSegment;
-import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.pipeline.tde.EncryptedWal;
 import io.tidemark.pipeline.tde.PrincipalKeys;
-import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
+import io.tidemark.pipeline.wal.WalPageHeader;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -35,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -147,7 +145,8 @@ public final class EncryptedWalCheck {
     /** Empty if the first page can be decrypted, which shows that the keys fit. */
     private Mono<Failure> tryToDecrypt(WalSegmentName segment, EncryptedWal wal) {
         AtomicLong read = new AtomicLong();
-        Flux<ByteBuf> content = wal.oneOf(requireNonNull(segments.get(segment)), (corrupt, why) -> {}).flatMapMany(wal::content);
+        Flux<ByteBuf> content = wal.oneOf(requireNonNull(segments.get(segment)), (corrupt, why) -> {})
+                .flatMapMany(wal::content);
         return Buffers.used(content, buffer -> read.addAndGet(buffer.readableBytes()))
                 .takeUntil(any -> read.get() >= WalPageHeader.PAGE_BYTES)
                 .then(Mono.<Failure>empty())
@@ -156,9 +155,10 @@ public final class EncryptedWalCheck {
 
     private static TidemarkException refused(List<Failure> failures) {
         Failure first = failures.get(0);
-        String message = "WAL " + first.segment() + (failures.size() == 1 ? "" : " and " + (failures.size() - 1) + " more")
-                + " on the way to the target, stored under pg_tde's encryption, cannot be decrypted: "
-                + first.why().getMessage();
+        String message =
+                "WAL " + first.segment() + (failures.size() == 1 ? "" : " and " + (failures.size() - 1) + " more")
+                        + " on the way to the target, stored under pg_tde's encryption, cannot be decrypted: "
+                        + first.why().getMessage();
         String before = "you can restore to an earlier point: --lsn with a position in an earlier segment";
         return first.why() instanceof KeysFailed keys
                 ? new KeysFailed(

@@ -24,7 +24,6 @@ import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.server.ServerLibraries;
 import io.tidemark.pipeline.restore.tde.CopyRings;
 import io.tidemark.pipeline.restore.tde.KeyPlan;
@@ -71,7 +70,6 @@ final class KeyPlanning {
 
     KeyPlanning(
             RestoreRequest request,
-            RestoreCommandLine command,
             Draft draft,
             ManifestSurvey survey,
             SmallFiles files,
@@ -82,8 +80,7 @@ final class KeyPlanning {
         this.files = files;
         this.request = request;
         this.destination = request.destination();
-        this.advice = new KeyAdvice(
-                request, command.configuration(), sources.settings().keySet(), clock);
+        this.advice = new KeyAdvice(request, sources.settings().keySet(), clock);
         this.choice = destination.keys();
         this.sources = sources;
         this.clock = clock;

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -19,14 +20,11 @@ public final class OtherBackup {
     private static final int MOST = 10;
 
     private final RestoreRequest request;
-    private final List<String> configuration;
     private final Function<RestoreRequest, RestorePlan> planning;
 
     /** @param planning makes a plan for the same directory */
-    public OtherBackup(
-            RestoreRequest request, List<String> configuration, Function<RestoreRequest, RestorePlan> planning) {
+    public OtherBackup(RestoreRequest request, Function<RestoreRequest, RestorePlan> planning) {
         this.request = request;
-        this.configuration = List.copyOf(configuration);
         this.planning = planning;
     }
 
@@ -45,11 +43,9 @@ public final class OtherBackup {
                 if (!needs(planning.apply(request.withBackup(label)), damage)) {
                     return new IntegrityFailed(
                             String.valueOf(damage.getMessage()),
-                            "backup " + label + " leads to the same target without what is damaged"
-                                    + (request.destination().isScratch()
-                                            ? ": add --backup " + label
-                                            : ", in the same directory: "
-                                                    + SameCommand.from(label, request, configuration)),
+                            "backup " + label + " leads to the same target without what is damaged: "
+                                    + request.command()
+                                            .offer(List.of(new OwnCommand.Option("--backup", label.toString()))),
                             damage);
                 }
             } catch (RuntimeException unusable) {
@@ -59,13 +55,10 @@ public final class OtherBackup {
         return damage;
     }
 
-    /** Returns whether the plan needs the damaged object. The message of the error names this object. */
+    /** A plan has read its manifest, and has only listed its packs. */
     private static boolean needs(RestorePlan plan, TidemarkException damage) {
-        String message = String.valueOf(damage.getMessage());
-        return message.contains(plan.backup().toString())
-                || plan.survey().packs().values().stream()
-                        .anyMatch(pack -> message.contains(
-                                ObjectNames.pack(plan.draft().system().system(), pack.label(), pack.number())
-                                        .value()));
+        return plan.survey().packs().values().stream()
+                .map(pack -> ObjectNames.pack(plan.draft().system().system(), pack.label(), pack.number()))
+                .anyMatch(damage::isAbout);
     }
 }

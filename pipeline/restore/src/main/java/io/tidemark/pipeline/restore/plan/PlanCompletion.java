@@ -2,6 +2,8 @@ package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.restore.request.Note.Kind.DATA;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -36,6 +38,7 @@ import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
 import io.tidemark.pipeline.restore.replace.ReplacedCluster;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
@@ -141,8 +144,7 @@ public final class PlanCompletion {
                 TargetDirectory.resolved(request.destination().directory()));
         ReplayedSettings settings = new ReplayedSettings(draft);
         ReplayedSettings.Found replayed = settings.find(small.control());
-        KeyPlanning.Outcome tde =
-                new KeyPlanning(request, restoreCommand, draft, survey, small, keys, clock).plan(settings);
+        KeyPlanning.Outcome tde = new KeyPlanning(request, draft, survey, small, keys, clock).plan(settings);
         LastTransaction last = new LastTransaction(draft.log(), draft.backup(), draft.walEnd());
         // If the configuration cannot be read now, the restore reads all files from another repository, or fails
         // itself.
@@ -206,16 +208,16 @@ public final class PlanCompletion {
         requireSpace(root, survey, contents.databases(), start);
 
         ServerPlan server = new ServerPlan(request, draft, contents);
-        List<String> notes = new ArrayList<>();
-        failures.forEach(why -> notes.add("a repository was left out: " + why.getMessage()));
+        List<Note> notes = new ArrayList<>();
+        failures.forEach(why -> notes.add(DATA.of("a repository was left out: " + why.getMessage())));
         if (!failures.isEmpty() && request.destination().onto() != Destination.Onto.NOTHING) {
-            notes.add("the old cluster may have archived its last WAL only into \""
+            notes.add(SERVER.of("the old cluster may have archived its last WAL only into \""
                     + draft.source().name()
-                    + "\": when the other repositories are back, fill each with `tidemark copy --to NAME`");
+                    + "\": when the other repositories are back, fill each with `tidemark copy --to NAME`"));
         }
         requireNotKept(contents.config(), root, old.files());
-        notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config()));
-        notes.addAll(old.notes(request.destination(), start, root));
+        notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config(), restoreCommand));
+        notes.addAll(SERVER.of(old.notes(request.destination(), start, root, restoreCommand)));
         server.complete(restoreCommand, repositories, root, wal, notes);
         return new RestorePlan(
                 request,

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
+
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.Plural;
@@ -10,23 +13,24 @@ import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.server.CopyConfiguration;
-import io.tidemark.pipeline.restore.tde.KeyPlan;
+import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Writes the notes of a plan: what could not be checked, and what will be different after the restore. */
 final class PlanNotes {
     private static final String PROMOTED =
             "at the target the server is promoted: it can be read and written, and what was not committed there is gone;"
                     + " --action pause keeps it read-only, to look first";
-    static final String ARCHIVING_IS_OFF =
+    private static final String ARCHIVING_IS_OFF =
             "archiving is off in the copy (archive_mode, archive_command in postgresql.auto.conf); "
                     + "--same-cluster leaves it as it was";
     private static final List<String> OF_A_COPY = List.of(
-            ARCHIVING_IS_OFF,
             "the copy takes no part in production: it starts no logical subscription and no scheduled job; DROP"
                     + " SUBSCRIPTION in it would drop the origin's slot, unless ALTER SUBSCRIPTION ... SET (slot_name ="
                     + " NONE) comes first",
@@ -36,36 +40,29 @@ final class PlanNotes {
 
     private PlanNotes() {}
 
-    /** Returns whether every restore of its kind has this note, so that the short plan can leave it out. */
-    static boolean isRoutine(String note) {
-        return note.equals(PROMOTED)
-                || note.equals(TABLESPACES_COME_BACK)
-                || note.equals(KeyPlan.NEEDS_CURRENT_PG_TDE)
-                || OF_A_COPY.contains(note)
-                || note.startsWith(CopyConfiguration.ADOPTION);
-    }
-
-    static List<String> of(
+    static List<Note> of(
             RestoreRequest request,
             Draft draft,
             ManifestSurvey survey,
             DirectoryState start,
             KeptFiles kept,
-            ConfigurationPlan config) {
-        List<String> notes = new ArrayList<>();
+            ConfigurationPlan config,
+            RestoreCommandLine command) {
+        List<Note> notes = new ArrayList<>();
         Header backup = draft.backup();
         if (start == DirectoryState.INTERRUPTED) {
-            notes.add("an interrupted restore of this backup is there: its files are written again");
+            notes.add(SERVER.of("an interrupted restore of this backup is there: its files are written again"));
         } else if (start == DirectoryState.OTHER_BACKUP) {
-            notes.add("an interrupted restore of another backup is there: what it has written is removed first");
+            notes.add(SERVER.of(
+                    "an interrupted restore of another backup is there: what it has written is removed first"));
         }
         if (survey.badBlocks() > 0) {
-            notes.add("the backup found "
+            notes.add(SERVER.of("the backup found "
                     + Plural.of(
                             survey.badBlocks(),
                             "bad block, which is restored as it was",
                             "bad blocks, which are restored as they were")
-                    + ": " + String.join("; ", survey.damaged()));
+                    + ": " + String.join("; ", survey.damaged())));
         }
         List<String> leftOut = survey.leftOut().stream()
                 .filter(path -> !kept.covers(path)
@@ -74,59 +71,70 @@ final class PlanNotes {
                 .map(Object::toString)
                 .toList();
         if (!leftOut.isEmpty()) {
-            notes.add("not restored: " + String.join(", ", leftOut));
+            notes.add(SERVER.of("not restored: " + String.join(", ", leftOut)));
         }
         if (backup.ownWal() != null && draft.walEnd().isBefore(backup.stop().lsn())) {
-            notes.add("segment " + backup.ownWal()
-                    + " is not archived yet: recovery takes it from the backup, as far as the standby had replayed it");
+            notes.add(
+                    SERVER.of(
+                            "segment " + backup.ownWal()
+                                    + " is not archived yet: recovery takes it from the backup, as far as the standby had replayed it"));
         }
         if (backup.origin() == BackupOrigin.STOPPED) {
-            notes.add(
+            notes.add(SERVER.of(
                     "the backup is of a stopped directory and has no backup_label: PostgreSQL starts from pg_control's checkpoint "
-                            + "and replays the archive from there");
+                            + "and replays the archive from there"));
         }
-        notes.addAll(config.notes());
+        notes.addAll(SERVER.of(config.notes()));
         if (config.settingsFile() == null
                 && !SmallConfiguration.of(request.destination(), survey, kept).isEmpty()) {
-            notes.add(
+            notes.add(SERVER.of(
                     "the backup has no postgresql.conf, because the origin keeps it outside of its data directory: the copy gets a"
                             + " small one with default settings, and a pg_hba.conf for connections from this host"
                             + (survey.storedConfiguration().isPresent()
                                     ? "; --with-config gives it the origin's"
-                                    : ""));
+                                    : "")));
         }
-        notes.addAll(aboutTarget(request, draft));
+        notes.addAll(SERVER.of(aboutTarget(request, draft)));
         notes.addAll(aboutAction(request));
-        PatroniSigns.note(request, survey).ifPresent(notes::add);
+        PatroniSigns.note(request, survey).map(SERVER::of).ifPresent(notes::add);
         if (request.destination().onto() != Destination.Onto.RENAMED_CLUSTER
                 && request.destination().standby() == null) {
-            notes.addAll(aboutOrigin(request.destination().lineage()));
+            notes.addAll(aboutOrigin(request.destination().lineage(), command));
         }
         return notes;
     }
 
-    private static List<String> aboutAction(RestoreRequest request) {
+    private static List<Note> aboutAction(RestoreRequest request) {
         if (request.goal().target().kind() == RecoveryTarget.Kind.LATEST) {
             return List.of();
         }
         return switch (request.destination().action()) {
-            case PROMOTE -> List.of(PROMOTED);
+            case PROMOTE -> List.of(ROUTINE.of(PROMOTED));
             case PAUSE ->
-                List.of(
+                List.of(SERVER.of(
                         "at the target the server pauses, read-only, and locks of transactions that are open there stay: a SELECT on a"
                                 + " table that one of them drops or alters waits forever. `SELECT pg_catalog.pg_wal_replay_resume()` ends that and promotes"
-                                + " the server; --action promote does it at once");
+                                + " the server; --action promote does it at once"));
             case SHUTDOWN -> List.of();
         };
     }
 
-    private static List<String> aboutOrigin(Destination.Lineage lineage) {
+    private static List<Note> aboutOrigin(Destination.Lineage lineage, RestoreCommandLine command) {
         return switch (lineage) {
-            case COPY -> OF_A_COPY;
+            case COPY ->
+                Stream.concat(
+                                Stream.of(
+                                        new Note(ROUTINE, ARCHIVING_IS_OFF, Set.of("archive_mode", "archive_command"))),
+                                ROUTINE.of(OF_A_COPY).stream())
+                        .toList();
             case SAME_CLUSTER ->
                 List.of(
-                        "the restored cluster archives as the origin did: make sure that the origin is no longer running",
-                        TABLESPACES_COME_BACK);
+                        SERVER.of("the restored cluster "
+                                + (command.readsEarlierState()
+                                        ? "takes the origin's place"
+                                        : "archives as the origin did")
+                                + ": make sure that the origin is no longer running"),
+                        ROUTINE.of(TABLESPACES_COME_BACK));
         };
     }
 

@@ -7,9 +7,11 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -35,10 +37,10 @@ public record PlanReport(
         Wal wal,
         List<Place> places,
         Map<String, String> settings,
-        List<String> notes) {
+        @Message List<String> notes) {
     record Target(String kind, @Json.IfPresent @Nullable String value, boolean inclusive, Destination.Action action) {}
 
-    record Timeline(long number, String why, List<Leg> path, List<String> tree) {}
+    record Timeline(long number, @Message String why, List<Leg> path, List<String> tree) {}
 
     record Leg(long timeline, @Nullable Lsn end) {}
 
@@ -95,7 +97,7 @@ public record PlanReport(
                 wal(draft),
                 places,
                 settings,
-                plan.notes());
+                Note.texts(plan.notes()));
     }
 
     private static Target target(RestoreRequest request) {

@@ -11,7 +11,6 @@ import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.server.RemovedSettings;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -43,20 +42,9 @@ public final class PlanText {
                     "copy        archiving and subscriptions are off; read docs/recover/copies.md before you change them");
         }
         plan.notes().stream()
-                .filter(note -> !PlanNotes.isRoutine(note))
-                .forEach(note -> lines.add("note        " + note));
+                .filter(note -> !note.isRoutine())
+                .forEach(note -> lines.add("note        " + note.text()));
         return lines;
-    }
-
-    /** Returns the remarks of a finished restore that add something to the {@link #brief} plan. */
-    public static List<String> news(RestorePlan plan, List<String> remarks) {
-        // The line "copy" of the brief plan says that archiving is off.
-        List<String> told = plan.notes().stream()
-                .filter(note -> !PlanNotes.isRoutine(note) || note.equals(PlanNotes.ARCHIVING_IS_OFF))
-                .toList();
-        return remarks.stream()
-                .filter(remark -> !RemovedSettings.isRoutine(remark, plan.settings(), told))
-                .toList();
     }
 
     /** Returns the whole plan. */
@@ -88,7 +76,7 @@ public final class PlanText {
         }
         lines.add("settings    in postgresql.auto.conf:");
         plan.settings().forEach(setting -> lines.add("            " + setting.line()));
-        plan.notes().forEach(note -> lines.add("note        " + note));
+        plan.notes().forEach(note -> lines.add("note        " + note.text()));
         return lines;
     }
 

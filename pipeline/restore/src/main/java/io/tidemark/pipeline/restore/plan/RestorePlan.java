@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
@@ -16,6 +17,7 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.holes.Holes;
 import io.tidemark.pipeline.restore.replace.ReplacedCluster;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -54,7 +56,7 @@ public record RestorePlan(
         DirectoryState start,
         List<String> repositories,
         List<ServerSetting> settings,
-        List<String> notes,
+        List<Note> notes,
         @Nullable PlannedKeys keys,
         DatabaseChoice databases,
         Holes holes,
@@ -70,7 +72,8 @@ public record RestorePlan(
 
     /** Returns the same plan, with these notes before the others. */
     public RestorePlan withNotes(List<String> first) {
-        List<String> all = Stream.concat(first.stream(), notes.stream()).toList();
+        List<Note> all =
+                Stream.concat(SERVER.of(first).stream(), notes.stream()).toList();
         return new RestorePlan(
                 request,
                 draft,
@@ -85,6 +88,13 @@ public record RestorePlan(
                 holes,
                 old,
                 config);
+    }
+
+    /** Refuses a target at which a database was being dropped. At the end of the WAL, the origin itself has the invalid database, and the plan only notes it. */
+    public void requireValidDatabases() {
+        if (request.goal().target().kind() != RecoveryTarget.Kind.LATEST) {
+            draft.stop().requireValidDatabases();
+        }
     }
 
     /** Returns the same plan with other holes. */

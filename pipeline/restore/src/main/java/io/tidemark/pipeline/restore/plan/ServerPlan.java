@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.restore.request.Note.Kind.DATA;
+import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -11,6 +15,7 @@ import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -53,7 +58,7 @@ final class ServerPlan {
     /** Where the WAL ends that recovery may replay; see {@link Draft#branchPoint}. Null if there is no such limit. */
     private final @Nullable Lsn fork;
 
-    private final List<String> notes = new ArrayList<>();
+    private final List<Note> notes = new ArrayList<>();
     private List<ServerSetting> settings = new ArrayList<>();
 
     ServerPlan(RestoreRequest request, Draft draft, Contents contents) {
@@ -63,9 +68,9 @@ final class ServerPlan {
         this.fork = request.goal().target().kind() == RecoveryTarget.Kind.LATEST
                 ? draft.branchPoint().orElse(null)
                 : null;
-        notes.addAll(draft.notes());
+        notes.addAll(DATA.of(draft.notes()));
         if (request.destination().standby() == null) {
-            notes.addAll(draft.stop().notes());
+            notes.addAll(DATA.of(draft.stop().notes()));
         }
     }
 
@@ -99,7 +104,7 @@ final class ServerPlan {
         return settings;
     }
 
-    List<String> notes() {
+    List<Note> notes() {
         return notes;
     }
 
@@ -111,7 +116,7 @@ final class ServerPlan {
      * @param others the notes of the rest of the plan
      */
     void complete(
-            RestoreCommandLine restoreCommand, List<String> repositories, Path root, KeptWal wal, List<String> others)
+            RestoreCommandLine restoreCommand, List<String> repositories, Path root, KeptWal wal, List<Note> others)
             throws IOException {
         addRecovery(restoreCommand, repositories, forkInOwnFile(wal));
         keepUntilArchived(wal);
@@ -124,7 +129,7 @@ final class ServerPlan {
                 contents.replayed().orHigherIn(OldDirectory.clustersAt(request.destination(), root), wal.needed()),
                 configuration);
         settings.addAll(raised.settings());
-        notes.addAll(raised.notes());
+        notes.addAll(Note.about(raised.settings(), raised.notes()));
         boolean isKnown =
                 contents.configuration() != null && (contents.config().settings() != null || ofHost.isPresent());
         SummarizerSetting summarizer = SummarizerSetting.of(
@@ -133,13 +138,13 @@ final class ServerPlan {
                 configuration,
                 isKnown ? SummarizerSetting.Files.ALL_KNOWN : SummarizerSetting.Files.SOME_UNKNOWN);
         settings.addAll(summarizer.settings());
-        notes.addAll(summarizer.notes());
+        notes.addAll(Note.about(summarizer.settings(), summarizer.notes()));
         addTablespacesAndDatabases();
         notes.addAll(others);
         if (fork != null && request.destination().standby() == null) {
-            notes.add("timeline " + draft.path().timeline().number()
+            notes.add(SERVER.of("timeline " + draft.path().timeline().number()
                     + " has no WAL in the archive yet: recovery ends where it begins, at " + fork
-                    + ", and does not replay what the timeline before it has written after that");
+                    + ", and does not replay what the timeline before it has written after that"));
         }
         addKeys();
         addCopy(root);
@@ -172,23 +177,21 @@ final class ServerPlan {
                 .distinct()
                 .toList();
         if (!names.isEmpty() && request.destination().lineage() == Destination.Lineage.SAME_CLUSTER) {
-            notes.add(
+            notes.add(SERVER.of(
                     "only recovery needs these settings in postgresql.auto.conf, where they hide those of all other files. When the server is promoted, run: "
                             + names.stream()
                                     .map(name -> "ALTER SYSTEM RESET " + name + ";")
-                                    .collect(Collectors.joining(" ")));
+                                    .collect(Collectors.joining(" "))));
         }
     }
 
     /** The server cannot see which timelines were begun since that time, so it may choose a number that is taken. */
     private void keepFromArchiving() {
         settings = RecoverySettings.withoutArchiving(settings);
-        // The rest of the plan expects that a server in its origin's place archives.
-        notes.replaceAll(note -> note.replace("archives as the origin did", "takes the origin's place")
-                .replace(", and the server archives it", ""));
         notes.add(
-                "the repository is read as it was, so archive_mode is off: the server cannot see which timelines are taken. Do not let it archive"
-                        + " into this repository. Configure a new one, run `tidemark init`, switch archiving on, and take a backup");
+                SERVER.of(
+                        "the repository is read as it was, so archive_mode is off: the server cannot see which timelines are taken. Do not let it archive"
+                                + " into this repository. Configure a new one, run `tidemark init`, switch archiving on, and take a backup"));
     }
 
     /**
@@ -226,13 +229,13 @@ final class ServerPlan {
                 && !hasNothingToReplay()
                 && draft.replayEnd()
                         .isAfter(draft.walEnd().plus(-draft.segmentSize().bytes()))) {
-            notes.add(
-                    "the last WAL, up to " + streamed + ", comes from the pieces that `tidemark receive` has streamed");
+            notes.add(SERVER.of("the last WAL, up to " + streamed
+                    + ", comes from the pieces that `tidemark receive` has streamed"));
         }
         if (request.destination().standby() != null) {
             StandbyPlan standby = new StandbyPlan(request.destination().standby(), draft);
             settings.addAll(standby.settings(request, command + " %r", stop));
-            notes.addAll(standby.notes());
+            notes.addAll(SERVER.of(standby.notes()));
         } else {
             settings.addAll(
                     RecoverySettings.of(toLastRecord(aimed(stop)), draft.path().timeline(), command));
@@ -326,16 +329,16 @@ final class ServerPlan {
     private void addTablespacesAndDatabases() {
         LastTransaction.End end = contents.end();
         if (end != null) {
-            notes.add(end.note());
+            notes.add(SERVER.of(end.note()));
         }
         if (contents.survey().hasInPlaceTablespaces()) {
             // without this setting recovery ends in a panic. PostgreSQL 17, CheckTablespaceDirectory (xlogrecovery.c)
             settings.add(new ServerSetting("allow_in_place_tablespaces", "on"));
-            notes.add(
+            notes.add(SERVER.of(
                     "tablespaces are in the data directory: PostgreSQL will warn of unexpected directories in pg_tblspc, and its hint"
-                            + " says to remove them; do not remove them, they hold tables");
+                            + " says to remove them; do not remove them, they hold tables"));
         }
-        notes.addAll(contents.databases().notes());
+        notes.addAll(SERVER.of(contents.databases().notes()));
         if (!contents.databases().leftOut().isEmpty()
                 && draft.backup().cluster().checksumVersion() == 0) {
             // without checksums some WAL records have no image of their page, and replay would miss the pages that were
@@ -349,11 +352,11 @@ final class ServerPlan {
         settings.addAll(contents.tde().settings());
         PlannedKeys planned = contents.tde().keys();
         if (planned == null) {
-            notes.addAll(contents.tde().notes());
+            notes.addAll(Note.about(contents.tde().settings(), contents.tde().notes()));
             return;
         }
         notes.addAll(planned.found().notes());
-        notes.addAll(planned.notes());
+        notes.addAll(Note.about(contents.tde().settings(), planned.notes()));
 
         if (planned.found().wal() == WalOnDisk.PLAIN_AS_ASKED) {
             // a recycled segment keeps its old content, here unencrypted rows, until the server writes over it
@@ -373,12 +376,12 @@ final class ServerPlan {
         CopyConfiguration own =
                 CopyConfiguration.of(draft.backup().libraries(), contents.knownConfiguration(), settings, root);
         settings = own.over(settings);
-        notes.addAll(own.notes());
-        notes.add(own.adoptionNote());
+        notes.addAll(Note.about(own.settings(), own.notes()));
+        notes.add(ROUTINE.of(own.adoptionNote()));
         if (contents.configuration() == null) {
-            notes.add(
+            notes.add(SERVER.of(
                     "the configuration in the backup cannot be read at the moment: whether it loads job runners, or logs to an"
-                            + " absolute path, is not known");
+                            + " absolute path, is not known"));
         }
     }
 }

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import io.tidemark.pipeline.restore.unarchived.WalSource;
@@ -108,7 +109,8 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
     }
 
     /** Returns what the plan says about the old cluster. */
-    public List<String> notes(Destination destination, DirectoryState start, Path root) throws IOException {
+    public List<String> notes(Destination destination, DirectoryState start, Path root, RestoreCommandLine command)
+            throws IOException {
         List<String> notes = new ArrayList<>();
         boolean overCluster = start == DirectoryState.STOPPED_CLUSTER;
         if (overCluster) {
@@ -131,7 +133,8 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
         }
         if (!wal.files().isEmpty()) {
             notes.add("the repository does not have the last WAL of the old cluster (" + wal
-                    + "): recovery replays it if the target is after it, and the server archives it");
+                    + "): recovery replays it if the target is after it"
+                    + (command.readsEarlierState() ? "" : ", and the server archives it"));
         }
         List<Path> leftOut = wal.leftOut();
         if (!leftOut.isEmpty()) {

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param notes what the user should know
  */
 public record CopyConfiguration(List<ServerSetting> settings, List<String> notes) {
-    /** The beginning of {@link #adoptionNote}. */
-    public static final String ADOPTION = "when the copy is to take the origin's place after all: ";
-
     static final String LIBRARIES = "shared_preload_libraries";
 
     /**
@@ -82,7 +79,8 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
     public String adoptionNote() {
         List<String> names = new ArrayList<>(RecoverySettings.ofCopies());
         settings.forEach(setting -> names.add(setting.name()));
-        return ADOPTION + "ALTER SYSTEM RESET each of " + String.join(", ", names)
+        return "when the copy is to take the origin's place after all: ALTER SYSTEM RESET each of "
+                + String.join(", ", names)
                 + ", and start it again. If archiving was set with ALTER SYSTEM, as setup does, `tidemark check` says how to set it again";
     }
 

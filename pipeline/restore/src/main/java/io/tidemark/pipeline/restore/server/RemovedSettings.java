@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.restore.server;
 
+import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
+
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.List;
 
@@ -10,24 +14,23 @@ public final class RemovedSettings {
     private RemovedSettings() {}
 
     /** A standby's {@code primary_conninfo} may have a password, which must not reach a log. */
-    public static String remark(String line) {
+    private static String text(String line) {
         boolean secret =
                 AutoConf.name(line).equals("primary_conninfo") && line.matches("(?is).*(password|://[^/]*:[^/]*@).*");
         return REMARK + (secret ? "primary_conninfo (not shown, because it may contain a password)" : line);
     }
 
     /**
-     * Returns whether a remark is about a removed line that the user need not hear of: the line had no effect, is written again, is left
-     * from an earlier recovery, or the plan has already said that its setting changes.
+     * Returns the note about a removed line. It is routine if the line had no effect, is written again, is left from an earlier recovery, or if the
+     * plan has already said that its setting changes.
      *
      * @param settings the new settings
-     * @param told what the plan has said
      */
-    public static boolean isRoutine(String remark, List<ServerSetting> settings, List<String> told) {
-        if (!remark.startsWith(REMARK)) {
-            return false;
-        }
-        String line = remark.substring(REMARK.length());
+    public static Note note(String line, List<ServerSetting> settings, List<Note> ofPlan) {
+        return (isRoutine(line, settings, ofPlan) ? ROUTINE : SERVER).of(text(line));
+    }
+
+    private static boolean isRoutine(String line, List<ServerSetting> settings, List<Note> ofPlan) {
         String name = AutoConf.name(line);
         String value = AutoConf.value(line);
         return (value.isEmpty() && line.endsWith("''"))
@@ -35,6 +38,6 @@ public final class RemovedSettings {
                         .anyMatch(one -> one.name().equals(name) && one.value().equals(value))
                 || name.startsWith("recovery_target")
                 || (name.equals("restore_command") && value.contains("archive-get"))
-                || told.stream().anyMatch(note -> note.contains(name));
+                || ofPlan.stream().anyMatch(note -> note.settings().contains(name));
     }
 }

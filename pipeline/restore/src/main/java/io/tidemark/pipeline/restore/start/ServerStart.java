@@ -12,6 +12,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
@@ -93,7 +94,11 @@ public final class ServerStart {
      * @param notes what was not checked, and what is different from the origin
      */
     public record Started(
-            @Json.Inline Recovered recovered, int port, Path log, List<String> usableDatabases, List<String> notes) {}
+            @Json.Inline Recovered recovered,
+            int port,
+            Path log,
+            List<String> usableDatabases,
+            @Message List<String> notes) {}
 
     /** Fails if the server could not be started after this plan, as far as that is known before anything is written. */
     public void requirePossible(RestorePlan plan) {

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore.tde;
 
+import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
+
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -7,6 +10,7 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;
@@ -47,14 +51,10 @@ public record KeyPlan(
         KeyRouting routing,
         @Nullable LackingKeys lacking,
         SortedMap<FilePath, CopyRings.Ring> rings,
-        List<String> notes,
+        List<Note> notes,
         KeyChoice.@Nullable NewKeys internalKeys,
         Map<String, String> settings,
         Set<FilePath> unwantedRings) {
-    /** The note of every restore whose key files have the current format. */
-    public static final String NEEDS_CURRENT_PG_TDE =
-            "the key files have the format of pg_tde 2.2: an older pg_tde refuses to start with them (\"wrong version\")";
-
     private static final int SHORT_KEY_BITS = 128;
 
     public KeyPlan {
@@ -74,32 +74,32 @@ public record KeyPlan(
         SortedMap<FilePath, CopyRings.Ring> rings = copyRings.ringsRead();
         TdeFiles files = keys.origin().files();
         WalOnDisk wal = keys.posture();
-        List<String> notes = new ArrayList<>(keys.remarks());
+        List<Note> notes = new ArrayList<>(SERVER.of(keys.remarks()));
         if (wal == WalOnDisk.PLAIN_AS_ASKED) {
-            notes.add(
+            notes.add(SERVER.of(
                     "--plain-wal: the origin encrypted its WAL, and what is replayed of it will be in pg_wal UNENCRYPTED, rows"
                             + " of encrypted tables too, until the checkpoints after the promotion have removed it; new WAL is"
-                            + " encrypted if pg_tde.wal_encrypt is on");
+                            + " encrypted if pg_tde.wal_encrypt is on"));
         }
         List<NeededKey> needed = NeededKey.merged(Stream.concat(
                         routing.needed().stream(),
                         keys.ownKeys(database -> choice.principalKey() != null || routing.hasOwnKey(database)).stream())
                 .toList());
-        notes.addAll(routing.notes());
+        notes.addAll(SERVER.of(routing.notes()));
         Map<String, String> settings = settings(keys, later, choice);
-        aboutLengths(needed, settings).ifPresent(notes::add);
+        aboutLengths(needed, settings).map(SERVER::of).ifPresent(notes::add);
         if (!replay.unread().isEmpty()) {
-            notes.add("it is not known whether principal keys change in "
+            notes.add(SERVER.of("it is not known whether principal keys change in "
                     + Plural.of(replay.unread().size(), "segment") + ", which cannot be read, "
-                    + replay.unread().get(0) + " first: replay may need further keys");
+                    + replay.unread().get(0) + " first: replay may need further keys"));
         }
         rings.forEach((path, ring) -> {
             if (!ring.missing().isEmpty()) {
-                notes.add("the key ring '" + path + "' in the "
+                notes.add(SERVER.of("the key ring '" + path + "' in the "
                         + (ring.origin() == CopyRings.Origin.PRESENT ? "directory" : "backup")
                         + " is older than principal keys that the server will ask"
                         + " for, and gets them: "
-                        + ring.missing().stream().map(CopyRings.Missing::key).collect(Collectors.joining(", ")));
+                        + ring.missing().stream().map(CopyRings.Missing::key).collect(Collectors.joining(", "))));
             }
         });
         notes.addAll(aboutVersions(files.headers().values()));
@@ -173,20 +173,23 @@ public record KeyPlan(
     }
 
     /** Says which version of pg_tde the key files need, because the version on this host is not known. */
-    private static List<String> aboutVersions(Collection<PrincipalKeyHeader> headers) {
+    private static List<Note> aboutVersions(Collection<PrincipalKeyHeader> headers) {
         boolean old = headers.stream()
                 .map(PrincipalKeyHeader::version)
                 .anyMatch(version -> version == KeyFileVersion.TDE_3 || version == KeyFileVersion.WEK_1);
         boolean current = headers.stream()
                 .map(PrincipalKeyHeader::version)
                 .anyMatch(version -> version == KeyFileVersion.TDE_4 || version == KeyFileVersion.WEK_2);
-        List<String> notes = new ArrayList<>();
+        List<Note> notes = new ArrayList<>();
         if (current) {
-            notes.add(NEEDS_CURRENT_PG_TDE);
+            notes.add(
+                    ROUTINE.of(
+                            "the key files have the format of pg_tde 2.2: an older pg_tde refuses to start with them (\"wrong version\")"));
         }
         if (old) {
             notes.add(
-                    "the key files are older than pg_tde 2.2, which rewrites them at its first start and needs every principal key for that");
+                    SERVER.of(
+                            "the key files are older than pg_tde 2.2, which rewrites them at its first start and needs every principal key for that"));
         }
         return notes;
     }

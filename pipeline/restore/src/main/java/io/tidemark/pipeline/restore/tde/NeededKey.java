@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.tde;
 
 import com.google.gson.annotations.SerializedName;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,8 +84,8 @@ record NeededKey(
             String key,
             @SerializedName("for") List<String> uses,
             boolean available,
-            @Json.IfPresent @Nullable String why,
-            @Json.IfPresent @Nullable String doubt,
+            @Json.IfPresent @Message @Nullable String why,
+            @Json.IfPresent @Message @Nullable String doubt,
             boolean missing) {}
 
     Report report() {

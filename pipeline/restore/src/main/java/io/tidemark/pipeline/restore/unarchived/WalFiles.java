@@ -84,7 +84,9 @@ public final class WalFiles {
     /** Emits the decrypted content of a segment; the buffers are given. Does not block. */
     Flux<ByteBuf> content(Path file, Scheduler files) {
         Flux<ByteBuf> found = new FileSource(file, files).bytes();
-        return isEncrypted(file) ? new WalCipherStage(keysOf(file).ranges(), segmentIn(file), size).decrypt(found) : found;
+        return isEncrypted(file)
+                ? new WalCipherStage(keysOf(file).ranges(), segmentIn(file), size).decrypt(found)
+                : found;
     }
 
     /**

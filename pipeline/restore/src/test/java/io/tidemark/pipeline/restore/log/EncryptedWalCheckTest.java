@@ -15,7 +15,11 @@ import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.testing.Backups;
 import io.tidemark.pipeline.catalog.testing.TestBackup;
@@ -30,11 +34,14 @@ import io.tidemark.pipeline.restore.TdeOrigin;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.tde.KeySources;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.tde.OpenedFiles;
+import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.pipeline.wal.MadeSegment;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.TdeRecordSample;
@@ -95,7 +102,7 @@ final class EncryptedWalCheckTest {
         RestorePlan plan = bench.plan(NO_KEYS, TdeBench.PLAIN_WAL);
 
         assertThat(plan.through()).contains(Wal.segment(1, 8).toString());
-        assertThat(plan.notes())
+        assertThat(Note.texts(plan.notes()))
                 .anySatisfy(note -> assertThat(note)
                         .contains("on the way", "encryption: 1, " + OUTAGE, "archive-get decrypts them"));
     }
@@ -172,7 +179,8 @@ final class EncryptedWalCheckTest {
 
         RestorePlan before =
                 bench.plan(sources(), latest.withTarget(new RecoveryTarget.Position(Lsn.parse("0/5000100"))));
-        assertThat(before.notes()).noneSatisfy(note -> assertThat(note).contains("on the way"));
+        assertThat(Note.texts(before.notes()))
+                .noneSatisfy(note -> assertThat(note).contains("on the way"));
         assertThat(before.settings()).contains(new ServerSetting("recovery_prefetch", "off"));
         assertThatThrownBy(() -> bench.plan(sources(), latest))
                 .isInstanceOf(IntegrityFailed.class)
@@ -245,7 +253,7 @@ final class EncryptedWalCheckTest {
         RestorePlan plan = bench.plan(sources(), KeyChoice.ORIGINS);
 
         assertThat(plan.through()).contains(OUTAGE.toString());
-        assertThat(plan.notes()).anySatisfy(note -> assertThat(note).contains("left out: " + odd));
+        assertThat(Note.texts(plan.notes())).anySatisfy(note -> assertThat(note).contains("left out: " + odd));
     }
 
     /** WAL encryption was switched on after the backup. The only segment that shows it is still encrypted. */
@@ -344,8 +352,51 @@ final class EncryptedWalCheckTest {
                         failed -> assertThat(failed.hint().orElseThrow()).contains("tidemark wal convert", "--lsn"))
                 .hasMessageContaining(OUTAGE + " on the way to the target")
                 .hasMessageContaining("another principal key");
-        assertThat(bench.plan(sources(), KeyChoice.ORIGINS).notes())
+        assertThat(Note.texts(bench.plan(sources(), KeyChoice.ORIGINS).notes()))
                 .anySatisfy(note -> assertThat(note).contains("it is not known whether principal keys change"));
+    }
+
+    /** archive-get refuses them, so a plan that counts on them would lead to a recovery that stops. */
+    @Test
+    @Tag("slow")
+    void differentSegmentsOfTwoServers_refuseThePlan() {
+        stored(TdeOrigin.Keys.KEPT);
+        ObjectName first = bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
+        byte[] other = encrypted(
+                OUTAGE,
+                MadeSegment.of(OUTAGE.toString(), Wal.SIZE.bytes(), Backups.SYSTEM.value(), 1)
+                        .switchedAfter(50_000));
+        SealedObjects objects = bench.repository.objects();
+        Facts facts = await(objects.facts(first))
+                .with("sha256", TestRepository.digest(other).sha256());
+        await(objects.put(
+                ObjectNames.asFound(Backups.SYSTEM, OUTAGE, capture.node(), "f".repeat(16)),
+                SealedBody.ofSmallFrame(TestRepository.frame(other), facts)));
+
+        assertThatThrownBy(() -> bench.plan(sources(), KeyChoice.ORIGINS)).hasMessageContaining("two servers differ");
+    }
+
+    @Test
+    void partialSegment_isReadUpToItsEnd() {
+        stored(TdeOrigin.Keys.KEPT);
+        byte[] written = Arrays.copyOf(
+                MadeSegment.of(OUTAGE.toString(), Wal.SIZE.bytes(), Backups.SYSTEM.value(), 1)
+                        .full(),
+                1 << 16);
+        bench.repository.asFound(
+                OUTAGE,
+                capture,
+                Arrays.copyOf(encrypted(OUTAGE, written.clone()), Wal.SIZE.bytes()),
+                facts -> facts.with("partial", new JsonPrimitive(true)));
+        StoredSegments segments = new StoredSegments(
+                bench.repository.objects().with(new SegmentDecryption(sources()::origins)), Backups.SYSTEM);
+
+        byte[] read = await(segments.partials(OUTAGE, Wal.SIZE).single().flatMap(Buffers::bytes));
+
+        assertThat(read)
+                .hasSize(Wal.SIZE.bytes())
+                .startsWith(Arrays.copyOf(written, 1 << 15))
+                .endsWith(new byte[8192]);
     }
 
     private KeySources sources() {

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.restore.Running;
 import io.tidemark.pipeline.restore.Sources;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.request.Destination.Onto;
+import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -115,7 +116,7 @@ final class InPlaceTest {
         assertThat(target.resolve("pg_wal/archive_status"))
                 .isDirectoryContaining("glob:**" + Wal.segment(1, 5) + ".ready")
                 .isDirectoryNotContaining("glob:**" + Wal.segment(1, 6) + ".ready");
-        assertThat(String.join("\n", done.remarks())).contains(old.toString());
+        assertThat(String.join("\n", Note.texts(done.remarks()))).contains(old.toString());
     }
 
     @Test
@@ -126,7 +127,7 @@ final class InPlaceTest {
 
         RestorePlan plan = plan();
 
-        assertThat(String.join("\n", plan.notes())).contains("must be stopped");
+        assertThat(String.join("\n", Note.texts(plan.notes()))).contains("must be stopped");
         assertThatThrownBy(() -> Running.run(plan))
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("server runs");
@@ -239,7 +240,8 @@ final class InPlaceTest {
         PresentCluster.segment(target, 1, 5);
 
         RestorePlan plan = Running.plan(repository, later);
-        assertThat(String.join("\n", plan.notes())).contains(Wal.segment(1, 5).toString());
+        assertThat(String.join("\n", Note.texts(plan.notes())))
+                .contains(Wal.segment(1, 5).toString());
         RestorePlan position = Running.plan(
                 repository, inPlace(Map.of()).withTarget(new RecoveryTarget.Position(Lsn.parse("0/5000028"))));
         assertThat(position.notes()).isNotEmpty();

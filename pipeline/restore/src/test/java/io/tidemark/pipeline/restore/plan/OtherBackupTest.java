@@ -77,9 +77,7 @@ final class OtherBackupTest {
 
         IntegrityFailed error = catchThrowableOfType(IntegrityFailed.class, () -> restored(request, damaged));
 
-        assertThat(error.hint().orElseThrow())
-                .contains("tidemark --cluster prod restore --to " + target + " --backup " + OLD.label()
-                        + " --lsn 0/5000000");
+        assertThat(error.hint().orElseThrow()).endsWith("add --backup " + OLD.label());
         Running.run(Running.plan(repository, request.withBackup(OLD.label())));
         assertThat(target.resolve("base/6/1")).hasContent("of the old one");
         assertThat(target.resolve("base/7")).doesNotExist();

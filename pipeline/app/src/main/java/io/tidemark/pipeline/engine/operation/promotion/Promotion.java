@@ -12,7 +12,7 @@ import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
 import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.DeadlinePassed;
@@ -21,6 +21,7 @@ import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.PostgresConnection;
@@ -46,7 +47,7 @@ public final class Promotion {
     private static final Duration BETWEEN_WAKES = Duration.ofSeconds(2);
     private static final int SEGMENTS_TO_COUNT = 64;
 
-    private final CommandContext context;
+    private final Site site;
     private final Order order;
     private final Consumer<String> progress;
     private final Path directory;
@@ -62,14 +63,14 @@ public final class Promotion {
      * @param replayed the end of its replay
      * @param givenUp a sentence for each repository that has more, or may have
      */
-    public record Result(boolean promoted, String replayed, List<String> givenUp) {}
+    public record Result(
+            boolean promoted, String replayed, @Message List<String> givenUp) {}
 
     /** @param progress gets sentences for people */
-    public Promotion(CommandContext context, Order order, Consumer<String> progress) {
-        ClusterSettings cluster = context.cluster();
-        Origin origin = Origin.find(cluster.dataDirectory(), context.workingDirectory());
-        WalOperations operations = new WalOperations(context, cluster);
-        this.context = context;
+    public Promotion(Site site, ClusterSettings cluster, Order order, Consumer<String> progress) {
+        Origin origin = Origin.find(cluster.dataDirectory(), site.workingDirectory());
+        WalOperations operations = new WalOperations(site, cluster);
+        this.site = site;
         this.order = order;
         this.progress = progress;
         this.directory = origin.directory();
@@ -78,7 +79,7 @@ public final class Promotion {
                 .fetcher(origin, List.of())
                 .forStandby(new StandbyOptions(
                         StandbyOptions.Caller.PERSON, order.withoutArchive(), Mono.empty(), operations.marks()));
-        this.sessions = WalOperations.ownServer(context, directory, cluster.connection());
+        this.sessions = WalOperations.ownServer(site, directory, cluster.connection());
     }
 
     public Result run() {
@@ -269,10 +270,10 @@ public final class Promotion {
     }
 
     private void pause() {
-        awaitDone(Mono.delay(BETWEEN_LOOKS, context.files()));
+        awaitDone(Mono.delay(BETWEEN_LOOKS, site.files()));
     }
 
     private Instant now() {
-        return context.clock().instant();
+        return site.clock().instant();
     }
 }

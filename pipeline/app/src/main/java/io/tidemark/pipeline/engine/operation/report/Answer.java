@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +24,12 @@ public record Answer<T>(
 
     /** Opens the repository, asks, and closes it. A wrong configuration is thrown. */
     static <T> Answer<T> of(
-            CommandContext context,
+            Site site,
             ClusterSettings cluster,
             RepositorySettings settings,
             Function<Repository, Optional<T>> question) {
         String location = settings.place().of(cluster.name());
-        Mono<Repository> opening = context.open(cluster, settings);
+        Mono<Repository> opening = site.open(cluster, settings);
         try (Repository repository = await(opening)) {
             return new Answer<>(settings, location, question.apply(repository).orElse(null), null);
         } catch (RuntimeException failure) {

@@ -24,8 +24,8 @@ import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Finds out what the repositories contain, and what can be restored from them. */
-public record InfoOperation(CommandContext context, ClusterSettings cluster, List<RepositorySettings> repositories) {
+public record InfoOperation(Site site, ClusterSettings cluster, List<RepositorySettings> repositories) {
 
     /**
      * The content of one repository.
@@ -114,8 +114,8 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
         LocalSystem local = local();
         List<SystemLife> lives = new ArrayList<>();
         List<Answer<Contents>> answers = repositories.stream()
-                .map(settings -> Answer.of(
-                        context, cluster, settings, opened -> Optional.of(contents(opened, keys, local, lives))))
+                .map(settings ->
+                        Answer.of(site, cluster, settings, opened -> Optional.of(contents(opened, keys, local, lives))))
                 .toList();
         Production production = Production.of(lives, local);
         return answers.stream()
@@ -139,20 +139,19 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                             contents == null ? -1 : contents.freeBytes());
                 })
                 .toList();
-        WalDirectory wal = awaitOptional(Mono.justOrEmpty(context.asOf().isPresent() ? null : cluster.dataDirectory())
+        WalDirectory wal = awaitOptional(Mono.justOrEmpty(site.asOf().isPresent() ? null : cluster.dataDirectory())
                         .flatMap(directory -> sequential(() -> WalDirectory.read(directory)))
                         .onErrorComplete())
                 .orElse(null);
         Observation.Unstored unstored = wal == null
                 ? null
-                : awaitOptional(new WalOperations(context, cluster).unstored(seen))
-                        .orElse(null);
+                : awaitOptional(new WalOperations(site, cluster).unstored(seen)).orElse(null);
         return Health.of(new Observation(
                 Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal), seen, unstored, List.of()));
     }
 
     private @Nullable LocalSystem local() {
-        return context.asOf().isPresent() ? null : DataDirectorySystem.inUse(context, cluster);
+        return site.asOf().isPresent() ? null : DataDirectorySystem.inUse(site, cluster);
     }
 
     /** @param lives gets those of this repository */
@@ -183,7 +182,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                 packs,
                 notes,
                 keys == Keys.AUDITED ? new KeyAudit().brief(opened, info) : List.of(),
-                Rehearsals.ifAllowed(opened.objects(), context.clock().instant(), production::isSubjectOf),
+                Rehearsals.ifAllowed(opened.objects(), site.clock().instant(), production::isSubjectOf),
                 production,
                 opened.freeBytes());
     }
@@ -193,7 +192,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
         boolean found = false;
         for (RepositorySettings settings : repositories) {
             Optional<OneBackup> backup = Answer.of(
-                            context,
+                            site,
                             cluster,
                             settings,
                             opened -> BackupDetail.of(opened, label)
@@ -231,11 +230,11 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
     public List<Answer<RecoveryMap>> maps() {
         return repositories.stream()
                 .map(settings -> Answer.of(
-                        context,
+                        site,
                         cluster,
                         settings,
                         opened -> Optional.of(
-                                RecoveryMapReader.whole(context.clock()).of(opened, local()))))
+                                RecoveryMapReader.whole(site.clock()).of(opened, local()))))
                 .toList();
     }
 }

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.catalog.production.SystemLives;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param system null for the one that was used last
  */
 public record WalQueryOperation(
-        CommandContext context,
+        Site site,
         ClusterSettings cluster,
         List<RepositorySettings> repositories,
         @Nullable SystemIdentifier system) {
@@ -48,11 +48,11 @@ public record WalQueryOperation(
         Searched best = null;
         for (RepositorySettings settings : repositories) {
             Answer<Searched> answer = Answer.of(
-                    context,
+                    site,
                     cluster,
                     settings,
                     opened -> LogSearch.of(opened, system(opened)).map(search -> {
-                        LogQuery.Found found = query.ask(search, context.cpu());
+                        LogQuery.Found found = query.ask(search, site.cpu());
                         return new Searched(settings.name(), search.reach(), found);
                     }));
             Optional.ofNullable(answer.failure()).ifPresent(failures::add);
@@ -77,14 +77,14 @@ public record WalQueryOperation(
     /** Returns the missing WAL of each repository. A repository is asked when the stream comes to it. */
     public Stream<Answer<GapReport>> gaps() {
         return repositories.stream()
-                .map(settings -> Answer.of(context, cluster, settings, opened -> GapReport.of(opened, system(opened))));
+                .map(settings -> Answer.of(site, cluster, settings, opened -> GapReport.of(opened, system(opened))));
     }
 
     /** Reads a segment from the first repository that has it. Fails if none has. */
     public <T> T read(WalSegmentName segment, Function<LogSegment, T> reading) {
         return repositories.stream()
                 .flatMap(settings -> Answer.of(
-                        context,
+                        site,
                         cluster,
                         settings,
                         opened -> LogSegment.in(opened, system, segment).map(reading))

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.engine.operation.scratch;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes tables out of a scratch copy of one database. */
 public record ExtractOperation(
-        CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
+        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
     /**
      * What was written, and from which state of the cluster.
      *
@@ -46,7 +46,7 @@ public record ExtractOperation(
     public Extracted run(
             RestoreRequest request, TableExport export, @Nullable TurningPoint point, @Nullable Path pgDump) {
         export.file().requireWritable();
-        SmallRestore small = new SmallRestore(scope, audience, context.cpu());
+        SmallRestore small = new SmallRestore(scope, audience, site.cpu());
         return small.run(() -> run(small, request, export, point, pgDump));
     }
 
@@ -56,7 +56,7 @@ public record ExtractOperation(
             TableExport export,
             @Nullable TurningPoint point,
             @Nullable Path pgDump) {
-        try (ScratchCopy copy = new ScratchCopy(context, restore, rules, audience)) {
+        try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
             RestorePlan whole = copy.planForRows(request);
             if (whole.keys() != null) {
                 export.file().requirePlaintextAllowed();

@@ -7,7 +7,7 @@ import io.tidemark.pipeline.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the record of a rehearsal into repositories, and removes old ones. An identity that may do neither can still rehearse. */
-record RehearsalRecorder(CommandContext context, RestoreOperation restore, Audience audience) {
+record RehearsalRecorder(Site site, RestoreOperation restore, Audience audience) {
     /**
      * Returns the names of the repositories that have taken the record.
      *
@@ -31,8 +31,8 @@ record RehearsalRecorder(CommandContext context, RestoreOperation restore, Audie
             }
             try (Repository repository = await(restore.opening(settings))) {
                 RehearsalName name =
-                        RehearsalName.of(rehearsal.finished(), context.random().nextInt());
-                if (ExpireOperation.writer(context)
+                        RehearsalName.of(rehearsal.finished(), site.random().nextInt());
+                if (ExpireOperation.writer(site)
                         .put(repository, name.objectName(), Rehearsal.KIND, rehearsal.content())) {
                     recorded.add(settings.name());
                 }
@@ -48,7 +48,7 @@ record RehearsalRecorder(CommandContext context, RestoreOperation restore, Audie
 
     private void prune(Repository repository) {
         try {
-            Rehearsals.prune(repository, context.clock().instant());
+            Rehearsals.prune(repository, site.clock().instant());
         } catch (StoreException mayNotDelete) {
             // expire removes them too, with an identity that may.
         }

@@ -5,8 +5,8 @@ import static io.tidemark.pipeline.control.Await.within;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class RehearseOperation {
     private static final int LONGEST_PROBLEM = 1000;
 
-    private final CommandContext context;
+    private final Site site;
     private final RestoreOperation restore;
     private final RehearsalRules rules;
     private final Audience audience;
@@ -54,9 +54,8 @@ public final class RehearseOperation {
     /** Whether a failure says something about the backups, and not only about this host or the request. */
     private boolean telling;
 
-    public RehearseOperation(
-            CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience) {
-        this.context = context;
+    public RehearseOperation(Site site, RestoreOperation restore, RehearsalRules rules, Audience audience) {
+        this.site = site;
         this.restore = restore;
         this.rules = rules;
         this.audience = audience;
@@ -97,8 +96,8 @@ public final class RehearseOperation {
      */
     public Rehearsed run(RestoreRequest request, List<SqlCheck> asked, Afterwards afterwards) {
         List<SqlCheck> checks = checks(request.goal().databases(), asked);
-        try (ScratchCopy copy = new ScratchCopy(context, restore, rules, audience)) {
-            Instant started = context.clock().instant();
+        try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
+            Instant started = site.clock().instant();
             RuntimeException failure;
             try {
                 failure = within(rules.maxTime(), () -> rehearse(copy, request, checks, started), this::late)
@@ -111,7 +110,7 @@ public final class RehearseOperation {
             }
             Rehearsal rehearsal = new Rehearsal(
                     started,
-                    context.clock().instant(),
+                    site.clock().instant(),
                     failure == null,
                     host(),
                     request.goal().target().describe(ZoneOffset.UTC)
@@ -124,7 +123,7 @@ public final class RehearseOperation {
                     results.size(),
                     failure == null ? null : problem(failure),
                     plan == null ? null : plan.draft().system().system());
-            List<String> recorded = new RehearsalRecorder(context, restore, audience)
+            List<String> recorded = new RehearsalRecorder(site, restore, audience)
                     .record(rehearsal, plan == null ? null : plan.source().name());
             return new Rehearsed(
                     rehearsal,
@@ -182,7 +181,7 @@ public final class RehearseOperation {
                 progress -> new Amcheck(
                                 opened,
                                 rules.amcheck(),
-                                Math.min(4, context.configuration().limits().workers()))
+                                Math.min(4, site.configuration().limits().workers()))
                         .run(progress)));
         checks.forEach(check -> results.add(check.run(opened)));
         List<CheckResult> failed =
@@ -218,7 +217,7 @@ public final class RehearseOperation {
     }
 
     private boolean isOwn(SystemIdentifier system) {
-        Path data = context.cluster().dataDirectory();
+        Path data = restore.cluster().dataDirectory();
         return data != null
                 && DataDirectorySystem.read(data).filter(system::equals).isPresent();
     }

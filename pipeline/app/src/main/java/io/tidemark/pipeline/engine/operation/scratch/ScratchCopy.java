@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.engine.operation.scratch;
 
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
@@ -35,24 +35,24 @@ import java.util.stream.Stream;
 final class ScratchCopy implements AutoCloseable {
     private static final Path ON_A_DISK = Path.of("/var/tmp");
 
-    private final CommandContext context;
+    private final Site site;
     private final RestoreOperation restore;
     private final RehearsalRules rules;
     private final Audience audience;
     private final ScratchPlace place;
 
-    ScratchCopy(CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience) {
+    ScratchCopy(Site site, RestoreOperation restore, RehearsalRules rules, Audience audience) {
         ServerProcess.requireUnprivileged();
         // A wrong setting is refused before anything is done.
         var unused = ScratchSettings.of(ON_A_DISK, ON_A_DISK, rules.serverSettings());
-        this.context = context;
+        this.site = site;
         this.restore = restore;
         this.rules = rules;
         this.audience = audience;
         Path parent = rules.directory() != null
                 ? rules.directory()
                 : Files.isWritable(ON_A_DISK) ? ON_A_DISK : TemporaryDirectory.writable();
-        this.place = ScratchPlace.create(parent, context.clock().instant(), audience::remark);
+        this.place = ScratchPlace.create(parent, site.clock().instant(), audience::remark);
     }
 
     /** A copy that has reached its target. */
@@ -65,7 +65,7 @@ final class ScratchCopy implements AutoCloseable {
     ServerPrograms programs() {
         return new ServerPrograms(
                 rules.programs(),
-                context.cluster().dataDirectory(),
+                restore.cluster().dataDirectory(),
                 System.getenv().getOrDefault("PATH", ""));
     }
 
@@ -112,7 +112,7 @@ final class ScratchCopy implements AutoCloseable {
 
     /** Returns the same request with a principal key that is forgotten with this copy. */
     private RestoreRequest underThrowAwayKey(RestoreRequest request) {
-        return request.with(request.destination().keys().withPrincipalKey(place.throwAwayKey(context.random())));
+        return request.with(request.destination().keys().withPrincipalKey(place.throwAwayKey(site.random())));
     }
 
     /** Fails if this host cannot run the plan. Returns the server's program. */
@@ -149,16 +149,16 @@ final class ScratchCopy implements AutoCloseable {
 
     private Running recover(RestorePlan first, Path program, Consumer<RestorePlan> anew, List<String> settings) {
         audience.planned(first);
-        Instant begun = context.clock().instant();
+        Instant begun = site.clock().instant();
         RestorePlan plan = audience.during(
                         "restore", progress -> restore.run(first, progress, anew.andThen(audience::planned)))
                 .plan();
         long fileMillis =
-                Math.max(0, Duration.between(begun, context.clock().instant()).toMillis());
+                Math.max(0, Duration.between(begun, site.clock().instant()).toMillis());
 
         Recovered recovered = audience.during(
                 "replay",
-                progress -> new RecoveryWatch(plan, context.clock(), context.files())
+                progress -> new RecoveryWatch(plan, site.clock(), site.files())
                         .follow(
                                 () -> ScratchServer.launch(place, program, settings),
                                 server -> {
@@ -166,11 +166,11 @@ final class ScratchCopy implements AutoCloseable {
                                     return Optional.empty();
                                 },
                                 progress));
-        return new Running(plan, fileMillis, recovered, context.clock().instant());
+        return new Running(plan, fileMillis, recovered, site.clock().instant());
     }
 
     ScratchServer logIn(Running running) {
-        String connection = context.cluster().connection();
+        String connection = restore.cluster().connection();
         List<String> roles = rules.role() != null
                 ? List.of(rules.role())
                 : Stream.of(
@@ -182,7 +182,7 @@ final class ScratchCopy implements AutoCloseable {
                         .filter(Objects::nonNull)
                         .distinct()
                         .toList();
-        ScratchServer server = ScratchServer.open(place, running.plan(), context.postgres(), roles);
+        ScratchServer server = ScratchServer.open(place, running.plan(), site.postgres(), roles);
         server.releaseLocks()
                 .forEach(name -> audience.remark("prepared transaction " + name
                         + " was not committed at the target and holds locks; it is rolled back in the scratch copy"));

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.engine.operation.scratch;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.json.Json;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the script that reverses one transaction. It recovers two scratch copies, one after the other, so it needs the room of one. */
 public record UndoOperation(
-        CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
+        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
     /** An undo keeps its downloads if the disk has room for three copies: the restored files, the downloads, and the replayed WAL. */
     private static final int COPIES_FOR_DOWNLOADS = 3;
 
@@ -39,12 +39,12 @@ public record UndoOperation(
     /** @param request its target is just before the commit of the transaction */
     public Undone run(RestoreRequest request, long xid, Undo.Request asked) {
         asked.file().requireWritable();
-        SmallRestore small = new SmallRestore(scope, audience, context.cpu());
+        SmallRestore small = new SmallRestore(scope, audience, site.cpu());
         return small.run(() -> run(small, request, xid, asked));
     }
 
     private Undone run(SmallRestore small, RestoreRequest request, long xid, Undo.Request asked) {
-        try (ScratchCopy before = new ScratchCopy(context, restore, rules, audience);
+        try (ScratchCopy before = new ScratchCopy(site, restore, rules, audience);
                 RowTrail trail = new RowTrail(before.place().root())) {
             RestorePlan whole = before.planForRows(request);
             if (whole.keys() != null) {
@@ -64,9 +64,9 @@ public record UndoOperation(
                             : search.besidesTables(asked.tables()));
             Path program = before.requirePossible(plan);
             try (Undo undo = new Undo(
-                    transaction, trail, plan.draft().system().system(), asked, before.place(), context.random())) {
+                    transaction, trail, plan.draft().system().system(), asked, before.place(), site.random())) {
                 Supplier<ScratchCopy.Opened> both = () -> {
-                    try (ScratchCopy after = new ScratchCopy(context, restore, rules, audience)) {
+                    try (ScratchCopy after = new ScratchCopy(site, restore, rules, audience)) {
                         RestorePlan later = after.planForRows(justAfter(request, plan, transaction));
                         undo.readAfter(
                                 after.open(later.with(plan.holes()), program).server());

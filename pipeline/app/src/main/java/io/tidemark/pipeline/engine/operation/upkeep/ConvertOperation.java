@@ -6,7 +6,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.keys.TdeProviders;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.convert.Convert;
@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Gives the normal form to the segments that were stored as pg_tde encrypted them. */
-public record ConvertOperation(CommandContext context, ClusterSettings cluster) {
+public record ConvertOperation(Site site, ClusterSettings cluster) {
 
     /** Works on one repository after the other, and ends at the first one that fails. */
     public void run(List<RepositorySettings> repositories, RunMode mode, Consumer<ConvertReport> each) {
         Convert convert = new Convert(
-                context.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
+                site.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
                 "tidemark " + ProductVersion.text(),
-                new Compress(context.configuration().compression().level(), context.cpu()),
-                context.clock(),
-                context.events());
+                new Compress(site.configuration().compression().level(), site.cpu()),
+                site.clock(),
+                site.events());
         for (RepositorySettings settings : repositories) {
-            try (Repository opened = await(context.open(cluster, settings))) {
+            try (Repository opened = await(site.open(cluster, settings))) {
                 each.accept(mode.isDryRun() ? convert.plan(opened) : convert.run(opened));
             }
         }

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -34,7 +34,7 @@ import reactor.core.publisher.Flux;
 
 /** Gives up the WAL that waits in {@code pg_wal} now, so that the disk does not fill. Each repository that answers gets it first. One use. */
 public final class GiveUpOperation {
-    private final CommandContext context;
+    private final Site site;
     private final ClusterSettings cluster;
     private final Origin origin;
     private final GivenUpWal wal;
@@ -48,14 +48,14 @@ public final class GiveUpOperation {
     public record Result(Map<String, String> lacking, List<String> givenUp, boolean serverRuns, int deleted) {}
 
     /** Lists the files. What the server finishes after this is archived as usual. */
-    public GiveUpOperation(CommandContext context, ClusterSettings cluster) throws IOException {
+    public GiveUpOperation(Site site, ClusterSettings cluster) throws IOException {
         Path directory = cluster.dataDirectory();
         if (directory == null) {
             throw new UsageError(
                     "no data directory is configured",
                     "set cluster." + cluster.name() + ".data-directory, and run this command on the server's host");
         }
-        this.context = context;
+        this.site = site;
         this.cluster = cluster;
         this.origin = Origin.find(directory, directory);
         this.wal = new GivenUpWal(directory);
@@ -90,7 +90,7 @@ public final class GiveUpOperation {
     public Result run(List<String> without) throws IOException {
         Map<String, String> lacking = new ConcurrentSkipListMap<>();
         Set<String> refused = ConcurrentHashMap.newKeySet();
-        List<RepositorySettings> all = context.configuration().repositories(List.of());
+        List<RepositorySettings> all = site.configuration().repositories(List.of());
         boolean hasRequired = all.stream().anyMatch(RepositorySettings::required);
         awaitDone(Flux.fromIterable(all)
                 .transform(sideBySide(
@@ -120,7 +120,7 @@ public final class GiveUpOperation {
 
     /** Returns the files that the repository has not taken. A file that is damaged or conflicts does not stop the others. */
     private List<String> serve(RepositorySettings repository, Map<String, String> lacking) {
-        WalArchiver archiver = new WalOperations(context, cluster).archiver(origin, repository);
+        WalArchiver archiver = new WalOperations(site, cluster).archiver(origin, repository);
         ReadyFiles ready = new ReadyFiles(origin.directory());
         List<String> left = new ArrayList<>();
         for (int i = 0; i < waiting.size(); i++) {

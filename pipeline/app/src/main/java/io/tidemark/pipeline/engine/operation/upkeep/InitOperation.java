@@ -9,8 +9,8 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.KeysetAccess;
@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Creates the root of a cluster in each of its repositories. */
-public record InitOperation(CommandContext context, ClusterSettings cluster) {
+public record InitOperation(Site site, ClusterSettings cluster) {
     /** Refuses an empty directory whose file system is probably not mounted. */
     public void requirePlaces() {
         awaitDone(Mono.fromRunnable(() -> repositories().forEach(this::requirePlace))
-                .subscribeOn(context.files()));
+                .subscribeOn(site.files()));
         for (RepositorySettings repository : repositories()) {
             if (repository.place() instanceof RepositoryPlace.Sftp
                     && wasUsed(repository)
-                    && !await(context.hasMarker(cluster, repository))) {
+                    && !await(site.hasMarker(cluster, repository))) {
                 throw gone(repository);
             }
         }
@@ -53,22 +53,22 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     private boolean wasUsed(RepositorySettings repository) {
-        return context.keys()
-                .memory(context.events())
-                .hasUsed(context.store(cluster, repository).location());
+        return site.keys()
+                .memory(site.events())
+                .hasUsed(site.store(cluster, repository).location());
     }
 
     private RefusedForSafety gone(RepositorySettings repository) {
         return new RefusedForSafety(
                 "this host has used repository \"" + repository.name() + "\" ("
-                        + context.store(cluster, repository).location() + ") before, and no repository is there now",
+                        + site.store(cluster, repository).location() + ") before, and no repository is there now",
                 "is its file system mounted? if the old backups are gone for good, --new-root creates a new repository");
     }
 
     /** Tells for each repository what {@link #run} would do, in a line for people. */
     public void plan(Consumer<String> lines) {
         for (RepositorySettings repository : repositories()) {
-            Mono<Repository> opening = context.open(cluster, repository);
+            Mono<Repository> opening = site.open(cluster, repository);
             String text;
             try (Repository opened = await(opening)) {
                 text = "is there, keyset generation " + opened.keyring().generation() + ": nothing to make";
@@ -82,23 +82,22 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
 
     /** @param prepareKeys runs when the settings of keys and stores have been accepted, and before any key is fetched */
     public InitReport run(InitAdmission.Mode mode, Initialise.RecoveryKey recoveryKey, Runnable prepareKeys) {
-        KeysetAccess access = context.keysets(cluster);
+        KeysetAccess access = site.keysets(cluster);
         List<InitTarget> targets = repositories().stream()
-                .map(repository -> new InitTarget(
-                        repository.name(), repository.requirement(), context.newRoot(cluster, repository)))
+                .map(repository ->
+                        new InitTarget(repository.name(), repository.requirement(), site.newRoot(cluster, repository)))
                 .toList();
         prepareKeys.run();
-        GenerationMaker maker = new GenerationMaker(context.keys().recipients(), context.clock());
-        InitAdmission admission =
-                new InitAdmission(system(), mode, context.clock(), ProductVersion.text(), context.cpu());
+        GenerationMaker maker = new GenerationMaker(site.keys().recipients(), site.clock());
+        InitAdmission admission = new InitAdmission(system(), mode, site.clock(), ProductVersion.text(), site.cpu());
         return new Initialise(
                         cluster.name(),
                         access,
-                        context.repositories(cluster),
+                        site.repositories(cluster),
                         maker,
                         admission,
-                        context.clock(),
-                        context.random())
+                        site.clock(),
+                        site.random())
                 .run(targets, recoveryKey);
     }
 
@@ -110,11 +109,11 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
                 : await(Mono.fromCallable(() -> DataDirectorySystem.read(directory)
                                         .map(system ->
                                                 LocalSystem.running(system, DataDirectorySystem.postgres(directory))))
-                                .subscribeOn(context.files()))
+                                .subscribeOn(site.files()))
                         .orElse(null);
     }
 
     private List<RepositorySettings> repositories() {
-        return context.configuration().repositories(List.of());
+        return site.configuration().repositories(List.of());
     }
 }

@@ -7,7 +7,7 @@ import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLives;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
@@ -29,17 +29,17 @@ import java.util.function.BiConsumer;
 import reactor.core.publisher.Mono;
 
 /** Shows and changes the keyset of a cluster, in all of its repositories. */
-public record KeysOperation(CommandContext context, ClusterSettings cluster) {
+public record KeysOperation(Site site, ClusterSettings cluster) {
     /** Returns the state of each repository, required ones first. */
     public List<KeysetStatus> status() {
-        KeysetAccess access = context.keysets(cluster);
+        KeysetAccess access = site.keysets(cluster);
         return roots().stream().map(root -> KeysetStatus.of(access, root)).toList();
     }
 
     /** Tells for each repository, as soon as it is known, whether the configured recipients can open its current generation. */
     public void standings(BiConsumer<KeysetStatus, List<RecipientStanding>> each) {
-        List<RecipientChoice> configured = context.keys().recipients();
-        KeysetAccess access = context.keysets(cluster);
+        List<RecipientChoice> configured = site.keys().recipients();
+        KeysetAccess access = site.keysets(cluster);
         for (KeyRoot root : roots()) {
             KeysetStatus status = KeysetStatus.of(access, root);
             each.accept(status, RecipientStanding.of(configured, status.recipients()));
@@ -56,15 +56,15 @@ public record KeysOperation(CommandContext context, ClusterSettings cluster) {
 
     public KeysetPruning.Pruned prune(RunMode mode) {
         List<KeyRoot> roots = roots();
-        KeysetPruning pruning = new KeysetPruning(context.keysets(cluster));
+        KeysetPruning pruning = new KeysetPruning(site.keysets(cluster));
         return mode.isDryRun() ? pruning.plan(roots) : pruning.run(roots);
     }
 
     /** Finds out which of pg_tde's principal keys the objects of a repository need. A failure is part of the result. */
     public AuditedRepository audit(RepositorySettings settings, Progress progress) {
         String location = settings.place().of(cluster.name());
-        ClusterHints hints = context.hints(cluster.name());
-        Mono<Repository> opening = context.open(cluster, settings);
+        ClusterHints hints = site.hints(cluster.name());
+        Mono<Repository> opening = site.open(cluster, settings);
         try (Repository repository = await(opening)) {
             List<AuditedSystem> systems = new KeyAudit().of(repository, progress);
             Production production = Production.of(SystemLives.of(repository).read(), null);
@@ -75,14 +75,14 @@ public record KeysOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     private KeysetRotation rotation() {
-        GenerationMaker maker = new GenerationMaker(context.keys().recipients(), context.clock());
-        return new KeysetRotation(context.keysets(cluster), maker);
+        GenerationMaker maker = new GenerationMaker(site.keys().recipients(), site.clock());
+        return new KeysetRotation(site.keysets(cluster), maker);
     }
 
     private List<KeyRoot> roots() {
-        return context.configuration().repositories(List.of()).stream()
+        return site.configuration().repositories(List.of()).stream()
                 .map(repository ->
-                        new KeyRoot(repository.name(), repository.requirement(), context.store(cluster, repository)))
+                        new KeyRoot(repository.name(), repository.requirement(), site.store(cluster, repository)))
                 .toList();
     }
 }

@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Removes what interrupted runs have left in the repositories of a cluster, and extends the locks of what has to stay. */
-public record RepairOperation(CommandContext context, ClusterSettings cluster) {
+public record RepairOperation(Site site, ClusterSettings cluster) {
     /** The result for one repository. */
     public record Repaired(
             @Json.Inline RepairReport report,
@@ -34,17 +34,16 @@ public record RepairOperation(CommandContext context, ClusterSettings cluster) {
 
     /** @param olderThan uploads that began later are kept */
     public Repaired run(RepositorySettings settings, Duration olderThan, RunMode mode) {
-        MarkWriter writer = ExpireOperation.writer(context);
-        PrincipalKeys principals =
-                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
-        try (Repository repository = await(context.open(cluster, settings))) {
+        MarkWriter writer = ExpireOperation.writer(site);
+        PrincipalKeys principals = site.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
+        try (Repository repository = await(site.open(cluster, settings))) {
             RepairReport report = Repair.run(repository, olderThan, writer, mode);
             // Extend the locks first. Reading WAL takes long and may fail.
             LockReport locks = mode.isDryRun()
                     ? new LockReport(repository.name(), 0, List.of(), 0)
-                    : LockExtension.run(repository, context.clock());
+                    : LockExtension.run(repository, site.clock());
             return new Repaired(
-                    report.and(ConvertedWal.run(repository, principals, context.events(), writer, mode)),
+                    report.and(ConvertedWal.run(repository, principals, site.events(), writer, mode)),
                     mode.isDryRun(),
                     locks);
         }

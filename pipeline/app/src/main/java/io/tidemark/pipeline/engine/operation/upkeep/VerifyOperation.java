@@ -11,7 +11,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Reads back the repositories of a cluster, and repairs them from each other. */
-public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
+public record VerifyOperation(Site site, ClusterSettings cluster) {
     /** Each object that is being read takes a few MiB. */
     private static final int MOST_AT_ONCE = 16;
 
@@ -99,9 +99,9 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
     public List<Verified> run(List<RepositorySettings> repositories, Wish wish, Progress progress) {
         List<Verified> all = new ArrayList<>();
         Progress total = new Continued(progress);
-        Instant end = wish.maxTime() == null ? null : context.clock().instant().plus(wish.maxTime());
+        Instant end = wish.maxTime() == null ? null : site.clock().instant().plus(wish.maxTime());
         for (RepositorySettings settings : repositories) {
-            Instant now = context.clock().instant();
+            Instant now = site.clock().instant();
             // Each repository gets an equal part of the time that is left.
             Instant until = end == null
                     ? null
@@ -123,13 +123,13 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
                 wish.since(),
                 until,
                 wish.share(),
-                Math.min(MOST_AT_ONCE, context.configuration().limits().workers() + 1),
+                Math.min(MOST_AT_ONCE, site.configuration().limits().workers() + 1),
                 TemporaryDirectory.forLargeFiles(),
                 wish.digests());
         List<VerifyReport> reports = new ArrayList<>();
         List<Repository> sources = new ArrayList<>();
         // A wrong setting is thrown here, and ends the command at once.
-        Mono<Repository> opening = context.open(cluster, settings);
+        Mono<Repository> opening = site.open(cluster, settings);
         try (Repository repository = await(opening)) {
             if (wish.repairing() == Repairing.YES) {
                 openOthers(repository, sources);
@@ -139,7 +139,7 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
                                 repository.withoutWitness(),
                                 system,
                                 request,
-                                new Verify.Tools(context.clock(), context.cpu(), progress))
+                                new Verify.Tools(site.clock(), site.cpu(), progress))
                         .run(sources)
                         .ifPresent(reports::add);
             }
@@ -156,10 +156,10 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
         RuntimeException failure = new UsageError(
                 "--repair needs a second repository, and only \"" + target.name() + "\" is configured",
                 "take a new backup instead (`tidemark backup`): it stores again what was in the damaged packs");
-        for (RepositorySettings settings : context.configuration().repositories(List.of())) {
+        for (RepositorySettings settings : site.configuration().repositories(List.of())) {
             if (!settings.name().equals(target.name())) {
                 try {
-                    sources.add(await(context.open(cluster, settings)));
+                    sources.add(await(site.open(cluster, settings)));
                     Copy.requireSameCluster(sources.get(sources.size() - 1), target);
                 } catch (StoreException | StoreFailed | KeysFailed | DeadlinePassed away) {
                     failure = away;

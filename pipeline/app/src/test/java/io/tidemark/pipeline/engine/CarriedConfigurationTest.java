@@ -1,8 +1,7 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import java.io.IOException;
@@ -24,7 +23,7 @@ final class CarriedConfigurationTest {
         write("tidemark.yaml");
 
         assertThat(words("tidemark.yaml", List.of(), Map.of()))
-                .containsExactly("--config", here.resolve("tidemark.yaml").toString(), "--cluster", "prod");
+                .containsExactly("--config", here.resolve("tidemark.yaml").toString());
     }
 
     @Test
@@ -32,7 +31,7 @@ final class CarriedConfigurationTest {
         Path file = write("other.yaml");
 
         assertThat(words(null, List.of(), Map.of("TIDEMARK_CONFIG", file.toString())))
-                .containsExactly("--config", file.toString(), "--cluster", "prod");
+                .containsExactly("--config", file.toString());
     }
 
     @Test
@@ -49,11 +48,7 @@ final class CarriedConfigurationTest {
 
     private List<String> words(@Nullable String config, List<String> set, Map<String, String> environment) {
         EffectiveConfiguration effective = ConfigurationReader.read(config, set, environment, here);
-        return CarriedConfiguration.words(
-                new GlobalOptions(config, set, null, GlobalOptions.Verbosity.NORMAL),
-                effective,
-                here,
-                new ClusterSettings("prod", null, null, null, null));
+        return CarriedConfiguration.words(config == null ? null : here.resolve(config), effective);
     }
 
     private Path write(String name) throws IOException {

@@ -1,6 +1,5 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.engine;
 
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,21 +7,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the options with which a later command, started by PostgreSQL, reads the same configuration as this one. These are
  * the file that was read, and a {@code --set} for each value that came from an option or from the environment, which will be
  * another one then.
  */
-public final class CarriedConfiguration {
+final class CarriedConfiguration {
     private static final Pattern FILE_AND_LINE = Pattern.compile("(/.*):[0-9]+", Pattern.DOTALL);
 
     private CarriedConfiguration() {}
 
     /** Returns the options without {@code --cluster}. */
-    public static List<String> words(GlobalOptions options, EffectiveConfiguration effective, Path workingDirectory) {
+    static List<String> words(@Nullable Path namedFile, EffectiveConfiguration effective) {
         List<String> words = new ArrayList<>();
-        file(options, effective, workingDirectory).ifPresent(file -> {
+        file(namedFile, effective).ifPresent(file -> {
             words.add("--config");
             words.add(file);
         });
@@ -35,18 +35,9 @@ public final class CarriedConfiguration {
         return words;
     }
 
-    public static List<String> words(
-            GlobalOptions options, EffectiveConfiguration effective, Path workingDirectory, ClusterSettings cluster) {
-        List<String> words = words(options, effective, workingDirectory);
-        words.add("--cluster");
-        words.add(cluster.name());
-        return words;
-    }
-
-    private static Optional<String> file(
-            GlobalOptions options, EffectiveConfiguration effective, Path workingDirectory) {
-        if (options.config() != null) {
-            return Optional.of(workingDirectory.resolve(options.config()).toString());
+    private static Optional<String> file(@Nullable Path namedFile, EffectiveConfiguration effective) {
+        if (namedFile != null) {
+            return Optional.of(namedFile.toString());
         }
         return effective.lines().stream()
                 .map(line -> FILE_AND_LINE.matcher(line.origin()))

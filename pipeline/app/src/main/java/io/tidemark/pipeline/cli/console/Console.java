@@ -1,8 +1,7 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.cli.console;
 
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.hint.ClusterHints;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -13,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Standard output and standard error of a command. Results go to {@link #out}; progress, events and errors go to {@link #err}.
@@ -26,12 +25,10 @@ public final class Console {
     private final PrintStream plainOut;
     private final PrintStream plainErr;
 
-    /** Consoles that are made from this one share it, so that the failure that ends a command names its cluster too. */
-    private final AtomicReference<ClusterHints> hints;
-
-    private final PrintStream out;
-    private final PrintStream text;
-    private final PrintStream err;
+    private final Supplier<ClusterHints> hints;
+    private final Output out;
+    private final Output text;
+    private final Output err;
     private final Verbosity verbosity;
     private final Sink outSink;
     private final Sink errSink;
@@ -50,7 +47,7 @@ public final class Console {
     }
 
     public Console(PrintStream out, Sink outSink, PrintStream err, Sink errSink, Verbosity verbosity) {
-        this(out, outSink, err, errSink, verbosity, new AtomicReference<>(ClusterHints.NONE));
+        this(out, outSink, err, errSink, verbosity, () -> ClusterHints.NONE);
     }
 
     private Console(
@@ -59,14 +56,14 @@ public final class Console {
             PrintStream err,
             Sink errSink,
             Verbosity verbosity,
-            AtomicReference<ClusterHints> hints) {
+            Supplier<ClusterHints> hints) {
         this.plainOut = out;
         this.plainErr = err;
         this.hints = hints;
-        this.out = new HintedLines(out, hints);
+        this.out = new Output(out, hints);
         this.outSink = outSink;
-        this.text = new HintedLines(forPeople(out, outSink), hints);
-        this.err = new HintedLines(forPeople(err, errSink), hints);
+        this.text = new Output(forPeople(out, outSink), hints);
+        this.err = new Output(forPeople(err, errSink), hints);
         this.errSink = errSink;
         this.verbosity = verbosity;
     }
@@ -113,13 +110,13 @@ public final class Console {
         }
     }
 
-    /** Makes the commands in all further lines act on one cluster. */
-    public void use(ClusterHints ofCluster) {
-        hints.set(ofCluster);
+    /** Returns the same streams, on which the commands in messages act on one cluster. */
+    public Console with(Supplier<ClusterHints> ofCluster) {
+        return new Console(plainOut, outSink, plainErr, errSink, verbosity, ofCluster);
     }
 
     public ClusterHints hints() {
-        return requireNonNull(hints.get());
+        return hints.get();
     }
 
     /** Returns the same streams without {@link #hints}, for lines that show the user's own text without quotes. */
@@ -128,16 +125,16 @@ public final class Console {
     }
 
     /** Returns standard output for data, whose lines are never broken. */
-    public PrintStream out() {
+    public Output out() {
         return out;
     }
 
     /** Returns standard output for sentences. On a terminal, it breaks long lines, as {@link #err} and {@link #report} do. */
-    public PrintStream text() {
+    public Output text() {
         return text;
     }
 
-    public PrintStream err() {
+    public Output err() {
         return err;
     }
 
@@ -146,12 +143,15 @@ public final class Console {
      * cron sends a mail for every line, and anything else goes to standard error. Output that the user has asked for, such as
      * that of {@code info}, {@code --json} and {@code --dry-run}, goes to {@link #out} or {@link #text}.
      */
-    public PrintStream report(Weight weight) {
+    public Output report(Weight weight) {
         if (verbosity != Verbosity.QUIET) {
             return text;
         }
         return weight == Weight.GOOD
-                ? new PrintStream(OutputStream.nullOutputStream(), /* autoFlush= */ false, StandardCharsets.UTF_8)
+                ? new Output(
+                        new PrintStream(
+                                OutputStream.nullOutputStream(), /* autoFlush= */ false, StandardCharsets.UTF_8),
+                        hints)
                 : err;
     }
 
@@ -194,8 +194,8 @@ public final class Console {
     /** Writes a line over the previous one that was written with this method. Does nothing if standard error is no terminal. */
     public void over(String line) {
         if (errIsTerminal()) {
-            err.print(START_OF_LINE + line);
-            err.flush();
+            err.verbatim().print(START_OF_LINE + line);
+            err.verbatim().flush();
         }
     }
 

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -10,13 +10,9 @@ import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.TdeSettings;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.console.Console;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.hint.ClusterHints;
-import io.tidemark.pipeline.host.Installation;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.keys.KeysetAccess;
@@ -38,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -47,13 +44,13 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Everything that a command works with: its options, its streams, its configuration, and the stores, keys and clients that this
- * configuration names. Each part is built when it is first needed, so that a command loads only the classes that it uses. Operations
- * pass the parts on to the classes that do the work; those never see the context.
+ * One configuration, with the stores, keys and clients that it names. Operations get a site and a cluster, whether a command, the daemon or the
+ * Java API runs them. Each part is built when it is first needed, so that a command loads only the classes that it uses.
  */
-public final class CommandContext {
+public final class Site {
     private final Engine engine;
-    private final Caller caller;
+    private final Paths paths;
+    private final Supplier<EffectiveConfiguration> reading;
     private final Occasion occasion;
     private final Supplier<EventLog> log;
     private final ConfiguredStores configured;
@@ -69,84 +66,73 @@ public final class CommandContext {
     private @Nullable KeyServers keyServers;
 
     /**
-     * How a command was called.
-     *
-     * @param workingDirectory where relative paths on the command line start
-     * @param installation where this Tidemark is installed; asked for only by commands that need it
+     * @param namedFile the configuration file, absolute, if the user has named it; null for the default one
+     * @param workingDirectory where relative paths start
+     * @param launcher the program that a restored server runs to fetch its WAL
      */
-    public record Caller(
-            GlobalOptions options, Console console, Path workingDirectory, Supplier<Installation> installation) {}
+    public record Paths(@Nullable Path namedFile, Path workingDirectory, Supplier<Path> launcher) {}
 
-    /** @param log asked for once, when the first part needs it */
-    public CommandContext(Engine engine, Caller caller, Occasion occasion, Supplier<EventLog> log) {
+    /** The configuration and the log are asked for once, when the first part needs them. */
+    public Site(
+            Engine engine,
+            Paths paths,
+            Supplier<EffectiveConfiguration> reading,
+            Occasion occasion,
+            Supplier<EventLog> log) {
         this.engine = engine;
-        this.caller = caller;
+        this.paths = paths;
+        this.reading = reading;
         this.occasion = occasion;
         this.log = log;
         this.configured = new ConfiguredStores(engine, this::configuration, this::events, occasion);
         this.stores = configured;
     }
 
-    /** Returns a context in the same process for another configuration, with stores and keys of its own. The daemon needs that. */
-    public CommandContext with(EffectiveConfiguration configuration, Occasion use, EventLog otherLog) {
-        CommandContext other = new CommandContext(engine, caller, use, () -> otherLog);
+    /** Returns a site on the same threads for a new reading of this configuration file, with stores and keys of its own. */
+    public Site with(EffectiveConfiguration configuration, Occasion use, EventLog otherLog) {
+        Site other = new Site(engine, paths, () -> configuration, use, () -> otherLog);
         other.effective = configuration;
         return other;
     }
 
-    /** Returns a context for the same command that uses these stores instead of the configured ones. */
-    public CommandContext with(Stores given) {
-        CommandContext other = new CommandContext(engine, caller, occasion, log);
-        other.stores = given;
-        return other;
+    /** Does the same for the file of a command that the daemon serves. */
+    public Site forCaller(EffectiveConfiguration configuration, EventLog otherLog) {
+        Paths ofCaller = new Paths(Path.of(configuration.file().name()), paths.workingDirectory(), paths.launcher());
+        return new Site(engine, ofCaller, () -> configuration, Occasion.SERVICE, () -> otherLog);
     }
 
-    /** Returns a context for another command that this one runs. The caller closes it. */
-    public CommandContext with(GlobalOptions options, Console console) {
-        return new CommandContext(
-                engine, new Caller(options, console, workingDirectory(), caller.installation()), occasion, log);
+    /** Returns a site that uses these stores instead of the configured ones. */
+    public Site with(Stores given) {
+        Site other = new Site(engine, paths, reading, occasion, log);
+        other.stores = given;
+        return other;
     }
 
     public Engine engine() {
         return engine;
     }
 
-    public GlobalOptions options() {
-        return caller.options();
-    }
-
-    public Console console() {
-        return caller.console();
-    }
-
     public Path workingDirectory() {
-        return caller.workingDirectory();
+        return paths.workingDirectory();
     }
 
-    public Installation installation() {
-        return caller.installation().get();
+    public Path launcher() {
+        return paths.launcher().get();
     }
 
     /** Returns the configuration, with the origin of each value. The first call reads and checks it. */
     public EffectiveConfiguration effective() {
         EffectiveConfiguration known = effective;
         if (known == null) {
-            known = ConfigurationReader.read(
-                    options().config(), options().set(), engine.environment(), workingDirectory());
+            known = reading.get();
             effective = known;
-            known.remarks().forEach(remark -> console().err().println("tidemark: warning: " + remark));
         }
         return known;
     }
 
-    /** Lets a command that needs no settings go on without the default file, if this user cannot use that. */
-    public void doWithoutUnreadableDefault() {
-        Map<String, String> environment = engine.environment();
-        if (effective == null && ConfigurationReader.isDefaultUnusable(options().config(), environment)) {
-            Path file = ConfigurationReader.file(null, Map.of(), workingDirectory());
-            console().remark("going on without " + file + ", which this user cannot use");
-            effective = ConfigurationReader.read("/dev/null", options().set(), environment, workingDirectory());
-        }
+    /** See {@link CarriedConfiguration}. The caller may change the list. */
+    public List<String> carriedConfiguration() {
+        return CarriedConfiguration.words(paths.namedFile(), effective());
     }
 
     public Configuration configuration() {
@@ -158,24 +144,10 @@ public final class CommandContext {
         return Optional.ofNullable(effective).map(EffectiveConfiguration::configuration);
     }
 
-    /** Returns the cluster that {@code --cluster} names, or the only one. From now on, the commands that the console prints act on it. */
-    public ClusterSettings cluster() {
-        ClusterSettings cluster = configuration().cluster(options().cluster());
-        console().use(hints(cluster.name()));
-        return cluster;
-    }
-
-    /** Does the same to the console for a command that prints a hint before it needs its cluster. */
-    public void hintAtNamedCluster() {
-        String name = options().cluster();
-        if (name != null && configuration().clusters().containsKey(name)) {
-            console().use(hints(name));
-        }
-    }
-
     /** Returns the hints for messages about one cluster, in a process that works for several. */
     public ClusterHints hints(String cluster) {
-        return options().hints(configuration(), cluster, workingDirectory());
+        return ClusterHints.of(
+                paths.namedFile(), cluster, configuration().clusters().size());
     }
 
     /** Returns the log for the events of one cluster. */
@@ -223,7 +195,7 @@ public final class CommandContext {
     }
 
     /**
-     * Makes every store of this context show its bucket as it was at a time, and refuse every change with {@code AccessRefused}. Call it
+     * Makes every store of this site show its bucket as it was at a time, and refuse every change with {@code AccessRefused}. Call it
      * before the first store is used.
      */
     public void readAsOf(Instant time) {
@@ -340,7 +312,8 @@ public final class CommandContext {
                 : new RepositoryAccess(
                         keysets(cluster),
                         cpu(),
-                        () -> new SegmentDecryption(() -> principalKeys(cluster, cluster.dataDirectory()).orNone()));
+                        () -> new SegmentDecryption(() ->
+                                principalKeys(cluster, cluster.dataDirectory()).orNone()));
         return access.witnessedBy(
                 name -> new DamageRecorder(name, clock(), () -> events(cluster), () -> recordsDamage, cpu()));
     }

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.engine.text;
 
 import java.io.IOException;
 import java.io.InputStream;

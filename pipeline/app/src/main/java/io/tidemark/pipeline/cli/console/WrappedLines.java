@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.cli.console;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

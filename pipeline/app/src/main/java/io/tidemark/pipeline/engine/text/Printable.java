@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.engine.text;
 
 /**
  * Makes text from outside fit for one line of a terminal or a log. Names of files may contain line breaks and escape sequences;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine.console;
+package io.tidemark.pipeline.engine.text;
 
 import io.tidemark.pipeline.config.ProductVersion;
 import java.io.IOException;

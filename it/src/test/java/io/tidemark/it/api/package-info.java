@@ -1,0 +1,2 @@
+/** Scenarios of the Java API. */
+package io.tidemark.it.api;

@@ -1,0 +1,37 @@
+package io.tidemark.pipeline.api;
+
+import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Note;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * What a restore will do. Its backup, its WAL and its keys have been found.
+ *
+ * @param backup the label of the backup that it begins with
+ * @param bytes the size of the files
+ * @param walBytes how much WAL recovery replays, at most
+ * @param notes what a person should know first
+ */
+public record PlannedRestore(
+        Path directory, String repository, String backup, long timeline, long bytes, long walBytes, List<String> notes)
+        implements RestoreEvent {
+    static PlannedRestore of(RestorePlan plan, ClusterHints hints) {
+        return new PlannedRestore(
+                plan.directory(),
+                plan.source().name(),
+                plan.backup().value(),
+                plan.draft().path().timeline().number(),
+                plan.bytes(),
+                plan.walBytes(),
+                texts(plan.notes(), hints));
+    }
+
+    static List<String> texts(List<Note> notes, ClusterHints hints) {
+        return notes.stream()
+                .filter(note -> !note.isRoutine())
+                .map(note -> hints.in(note.text()))
+                .toList();
+    }
+}

@@ -1,0 +1,118 @@
+package io.tidemark.pipeline.api;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * What to restore, and where. By default that is the latest state, as a copy that does not archive. Each method returns a changed copy. A wrong
+ * value fails the plan, before anything is written.
+ */
+public final class RestoreOptions {
+    private final Supplier<RestoreRequest> request;
+    private final List<String> repositories;
+
+    private RestoreOptions(Supplier<RestoreRequest> request, List<String> repositories) {
+        this.request = request;
+        this.repositories = repositories;
+    }
+
+    /** @param directory the new data directory, which must be absent or empty */
+    public static RestoreOptions into(Path directory) {
+        return new RestoreOptions(() -> RestoreRequest.latest(directory.toAbsolutePath()), List.of());
+    }
+
+    /** Recovers all commits up to and including this moment. */
+    public RestoreOptions toTime(Instant time) {
+        return with(asked -> asked.withTarget(new RecoveryTarget.Time(time.truncatedTo(ChronoUnit.MICROS))));
+    }
+
+    /** @param lsn such as {@code 16/B374D848} */
+    public RestoreOptions toLsn(String lsn) {
+        return with(asked -> asked.withTarget(new RecoveryTarget.Position(Lsn.parse(lsn))));
+    }
+
+    /** @param name as given to {@code pg_create_restore_point} */
+    public RestoreOptions toRestorePoint(String name) {
+        return with(asked -> asked.withTarget(new RecoveryTarget.Name(name)));
+    }
+
+    public RestoreOptions onTimeline(long number) {
+        return with(asked -> asked.withTimeline(TimelineId.of(number)));
+    }
+
+    /** Begins with this backup, instead of the newest one before the target. */
+    public RestoreOptions fromBackup(String label) {
+        return with(asked -> asked.withBackup(new BackupLabel(label)));
+    }
+
+    /** Reads only this repository, instead of the one with the newest WAL. */
+    public RestoreOptions fromRepository(String name) {
+        return new RestoreOptions(request, List.of(name));
+    }
+
+    /** Moves a tablespace, as {@code --tablespace-map} does. */
+    public RestoreOptions withTablespace(Path from, Path to) {
+        return with(asked -> {
+            Map<Path, Path> locations = new HashMap<>(asked.destination().locations());
+            locations.put(from, to.toAbsolutePath());
+            return placed(asked, locations, asked.destination().lineage());
+        });
+    }
+
+    /** Puts a cluster with pg_tde under an existing key of one of {@code keys.provider}, as {@code --principal-key} does. */
+    public RestoreOptions withPrincipalKey(String provider, String key) {
+        return with(
+                asked -> asked.with(asked.destination().keys().withPrincipalKey(new KeyChoice.Named(provider, key))));
+    }
+
+    /** Lets the restored server take the place of its origin, so that archiving stays on. The origin must be stopped for good. */
+    public RestoreOptions asSameCluster() {
+        return with(asked -> placed(asked, asked.destination().locations(), Destination.Lineage.SAME_CLUSTER));
+    }
+
+    private static RestoreRequest placed(RestoreRequest asked, Map<Path, Path> locations, Destination.Lineage lineage) {
+        Destination old = asked.destination();
+        return new RestoreRequest(
+                asked.goal(),
+                new Destination(
+                        old.directory(),
+                        locations,
+                        old.onto(),
+                        old.old(),
+                        lineage,
+                        old.action(),
+                        old.standby(),
+                        old.keys(),
+                        old.config()));
+    }
+
+    private RestoreOptions with(UnaryOperator<RestoreRequest> change) {
+        return new RestoreOptions(() -> change.apply(request.get()), repositories);
+    }
+
+    RestoreRequest request() {
+        try {
+            return request.get();
+        } catch (IllegalArgumentException wrong) {
+            throw new UsageError("RestoreOptions: " + wrong.getMessage(), wrong);
+        }
+    }
+
+    List<String> repositories() {
+        return repositories;
+    }
+}

@@ -1,0 +1,59 @@
+package io.tidemark.pipeline.api;
+
+import static io.tidemark.pipeline.control.Await.sequential;
+
+import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ClusterHints;
+import java.time.Duration;
+import java.util.function.Consumer;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.scheduler.Scheduler;
+
+/** Runs each operation of one {@link Tidemark} on a thread of its own, and cancels them when that is closed. */
+final class RunningOperations {
+    private static final Duration CLEAN_UP = Duration.ofSeconds(30);
+
+    private final Disposable.Composite running = Disposables.composite();
+    private final Scheduler signals;
+
+    /** @param signals the threads on which subscribers get their events, so that a slow one holds up no work */
+    RunningOperations(Scheduler signals) {
+        this.signals = signals;
+    }
+
+    /** @param steps may wait. They emit the events, and end the flux by their return or their exception */
+    <T> Flux<T> run(ClusterHints hints, Consumer<FluxSink<T>> steps) {
+        return Flux.<T>create(sink -> start(sink, steps))
+                .onErrorMap(Exception.class, failure -> TidemarkFailure.of(failure, hints))
+                .publishOn(signals, 1)
+                .contextWrite(Await::ignoringLateFailures);
+    }
+
+    private <T> void start(FluxSink<T> sink, Consumer<FluxSink<T>> steps) {
+        Disposable.Swap work = Disposables.swap();
+        // A completion would tell the subscriber that its file or its backup is stored.
+        Disposable closing = () -> {
+            work.dispose();
+            sink.error(new UsageError("this Tidemark has been closed", "open the configuration again"));
+        };
+        var unused = sink.onCancel(work).onDispose(() -> running.remove(closing));
+        if (running.add(closing) && !work.isDisposed()) {
+            work.update(sequential(() -> {
+                        steps.accept(sink);
+                        return sink;
+                    })
+                    .contextWrite(Await::ignoringLateFailures)
+                    .subscribe(FluxSink::complete, sink::error));
+        }
+    }
+
+    /** Blocks until they have cleaned up. */
+    void cancelAll() {
+        running.dispose();
+        Await.settle(CLEAN_UP);
+    }
+}
