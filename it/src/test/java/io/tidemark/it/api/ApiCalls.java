@@ -1,5 +1,6 @@
 package io.tidemark.it.api;
 
+import java.nio.file.NoSuchFileException;
 import io.netty.buffer.ByteBufAllocator;
 import io.tidemark.pipeline.api.BackupOptions;
 import io.tidemark.pipeline.api.Cluster;
@@ -53,18 +54,26 @@ public final class ApiCalls {
         }
         global().forEach(now -> complainIf(!global.contains(now), now + " is new"));
         complainIf(!LoggerFactory.getLogger("host").isTraceEnabled(), "the host's logback.xml was not read");
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors.toList()) {
+                String open = target(descriptor);
+                complainIf(open.endsWith(".lock") || isConnection(open), open + " is still open");
+}
+}
         // Netty logs a lost buffer at an allocation after its collection.
         for (int i = 0; i < 5; i++) {
             System.gc();
             ByteBufAllocator.DEFAULT.buffer().release();
         }
-        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-            for (Path descriptor : descriptors.filter(Files::exists).toList()) {
-                String open = Files.readSymbolicLink(descriptor).toString();
-                complainIf(open.endsWith(".lock") || isConnection(open), open + " is still open");
-            }
-        }
     }
+
+private static String target(Path descriptor) throws IOException {
+try {
+return Files.readSymbolicLink(descriptor).toString();
+} catch (NoSuchFileException closedMeanwhile) {
+return "";
+}
+}
 
     private static boolean isConnection(String open) throws IOException {
         for (String table : List.of("/proc/self/net/tcp", "/proc/self/net/tcp6")) {
@@ -112,13 +121,12 @@ public final class ApiCalls {
     }
 
     private static void cancel(TidemarkOptions options, String directory) {
-        for (String way : List.of("files", "connection")) {
-            TidemarkOptions slow = options.withSetting("backup.read", way).withSetting("backup.max-rate", "1MiB");
+for (TidemarkOptions way : List.of(options.withSetting("backup.read", "files"), options.withSetting("backup.max-rate", "1MiB"))) {
             show(with(
-                    slow,
+                    way,
                     cluster -> cluster.backup(BACKUP)
                             .ofType(Progress.class)
-                            .filter(so -> so.bytes() > 1 << 20)
+                            .skip(1)
                             .next()
                             .map(any -> "cancelled")));
         }

@@ -1,5 +1,8 @@
 package io.tidemark.sinks.s3;
 
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import software.amazon.awssdk.utils.ThreadFactoryBuilder;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.proxy.HttpProxy;
@@ -48,6 +51,9 @@ public final class S3Connection implements AutoCloseable {
     private final S3AsyncClient client;
     private final Tools tools;
 
+    /** For the time limits of requests. The SDK's own threads would outlive {@link #close} until the limit of a cancelled request has passed. */
+    private final ScheduledExecutorService timer;
+
     /**
      * What a connection needs from the process.
      *
@@ -83,8 +89,8 @@ public final class S3Connection implements AutoCloseable {
             CredentialSource credentials,
             SdkEventLoopGroup loops,
             SdkAsyncHttpClient http,
-            S3AsyncClient client,
-            Tools tools) {
+            S3AsyncClient client, ScheduledExecutorService timer, Tools tools) {
+this.timer = timer;
         this.settings = settings;
         this.credentials = credentials;
         this.loops = loops;
@@ -107,7 +113,9 @@ public final class S3Connection implements AutoCloseable {
                 : ProxiedClient.of(proxy, () -> http(settings, tools, loops));
         try {
             Executor completions = new AfterAnswer(loops.eventLoopGroup(), tools.files());
-            return new S3Connection(settings, source, loops, http, client(settings, source, http, completions), tools);
+ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(LOOPS, new ThreadFactoryBuilder().threadNamePrefix("s3-timer").build());
+timer.setRemoveOnCancelPolicy(true);
+return new S3Connection(settings, source, loops, http, client(settings, source, http, completions, timer), timer, tools);
         } catch (RuntimeException e) {
             http.close();
             end(loops);
@@ -141,6 +149,7 @@ public final class S3Connection implements AutoCloseable {
         client.close();
         http.close();
         end(loops);
+timer.shutdownNow();
         credentials.close();
     }
 
@@ -153,7 +162,7 @@ public final class S3Connection implements AutoCloseable {
     }
 
     private static S3AsyncClient client(
-            S3Settings settings, CredentialSource source, SdkAsyncHttpClient http, Executor completions) {
+            S3Settings settings, CredentialSource source, SdkAsyncHttpClient http, Executor completions, ScheduledExecutorService timer) {
         S3AsyncClientBuilder builder = S3AsyncClient.builder()
                 .credentialsProvider(source)
                 .putAuthScheme(new PlainHttpSigner())
@@ -168,7 +177,7 @@ public final class S3Connection implements AutoCloseable {
                         .chunkedEncodingEnabled(false)
                         .expectContinueEnabled(false)
                         .build())
-                .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()).scheduledExecutorService(timer))
                 .asyncConfiguration(async ->
                         async.advancedOption(SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, completions));
         if (settings.endpoint() != null) {

@@ -1,5 +1,6 @@
 package io.tidemark.sinks.s3;
 
+import java.util.concurrent.TimeoutException;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -95,7 +96,7 @@ final class S3Requests {
             CompletableFuture<T> wanted = running.copy();
             var unused = wanted.whenComplete((answer, error) -> {
                 if (wanted.isCancelled()) {
-                    var unusedToo = running.orTimeout(AFTER_CANCEL.toMillis(), TimeUnit.MILLISECONDS);
+                    var unusedToo = tools.files().schedule(() -> running.completeExceptionally(new TimeoutException()), AFTER_CANCEL.toMillis(), TimeUnit.MILLISECONDS);
                 }
             });
             return wanted;

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup.online;
 
+import java.util.Queue;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -53,11 +54,14 @@ public final class OnlineReading implements AutoCloseable {
     private @Nullable TornPages torn;
     private @Nullable TarPieces archive;
     private boolean mainBegun;
-    private BaseBackupMessage.@Nullable Data accepted;
+
+    /** The buffers that are on their way to {@link #accept}. After a cancellation, Reactor's queues do not reliably discard each one once. */
+    private final Queue<ByteBuf> expected = new ConcurrentLinkedQueue<>();
+
     /** The data that is being cut. Guarded by this object, because a cancellation releases it from another thread. */
     private @Nullable ByteBuf held;
 
-    private boolean closed;
+    private volatile boolean closed;
 
     public OnlineReading(
             OnlineServer server, ConcurrentLinkedQueue<ChunkSlot> slots, Clock clock, ServerManifest manifest) {
@@ -182,10 +186,19 @@ public final class OnlineReading implements AutoCloseable {
         return List.copyOf(notices);
     }
 
-    /** Releases a message that Reactor has discarded. The last accepted message is released elsewhere. */
-    void discard(BaseBackupMessage.Data data) {
-        if (data != accepted) {
-            data.data().release();
+    /** Takes over the buffer of a message that will be passed to {@link #accept}, in the same order. Does not block. */
+    void expect(BaseBackupMessage message) {
+        if (message instanceof BaseBackupMessage.Data data) {
+            expected.add(data.data());
+            if (closed) {
+                releaseExpected();
+            }
+        }
+    }
+
+    private void releaseExpected() {
+        for (ByteBuf left = expected.poll(); left != null; left = expected.poll()) {
+            left.release();
         }
     }
 
@@ -193,6 +206,7 @@ public final class OnlineReading implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+releaseExpected();
         release();
     }
 
@@ -266,12 +280,10 @@ public final class OnlineReading implements AutoCloseable {
     }
 
     private synchronized Iterable<Piece> data(BaseBackupMessage.Data data) {
-        accepted = data;
-        held = data.data();
         if (closed) {
-            release();
-            return List.of();
-        }
+return List.of();
+}
+held = expected.remove();
         TarPieces into = archive;
         if (into == null) {
             try {

@@ -51,12 +51,14 @@ public final class StreamedPieces implements ServerPieces {
                 .doOnSubscribe(subscription -> BackupEvent.tellCheckpoint(parts.events(), asked.checkpoint()))
                 .doOnNext(this::told)
                 .onErrorResume(this::isFoundHereToo, e -> Flux.empty())
-                .publishOn(parts.files(), MESSAGES_AHEAD)
+.doOnDiscard(BaseBackupMessage.Data.class, data -> data.data().release())
+.doOnNext(reading::expect)
+.publishOn(parts.files(), MESSAGES_AHEAD)
                 .concatMapIterable(reading::accept, 1)
                 .concatWith(Flux.defer(reading::manifest))
                 // The thread that asks for the next piece may be one that must not block on the temporary file.
                 .subscribeOn(parts.files())
-                .doOnDiscard(BaseBackupMessage.Data.class, reading::discard);
+                ;
     }
 
     private void told(BaseBackupMessage message) {
