@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
+@Tag("slow")
 final class VersionsTest {
     private static final Attempt ATTEMPT = new Attempt("DiscoverVersions", "kms:5696");
 
@@ -150,7 +151,6 @@ final class VersionsTest {
     }
 
     @Test
-    @Tag("slow")
     void aVersionThatIsAskedFor_isTheOneThatIsSpoken_orRefusedUnsent() {
         lab = new Lab(directory);
         KmipClient client = lab.client();

@@ -1,5 +1,6 @@
 package io.tidemark.kmip.tls;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.DecoderException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests why servers refuse our certificate, and what the message says. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class ClientChecksTest {
     private final Caller caller = new Caller();
     private Pki pki;

@@ -1,5 +1,6 @@
 package io.tidemark.kmip.tls;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads certificates and keys in all forms that operators have, and explains what is wrong with unusable files. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class CredentialsTest {
     private static final TlsFiles.Password PASSWORD = Pki.PASSWORD::toCharArray;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A recorded cluster gets a second database with a principal key of its own. pg_tde keeps its key file after DROP DATABASE. */
+@Tag("slow")
 final class DroppedDatabaseTest {
     private static final long TENANT = 16_500;
     private static final String KEY = "tenant";
@@ -68,7 +69,6 @@ final class DroppedDatabaseTest {
     }
 
     @Test
-    @Tag("slow")
     void audit_afterTheDrop_namesOnlyTheOlderBackup() throws IOException {
         String before = backup();
         assertThat(cluster.run("keys", "audit", KEY).said()).contains("IN USE");
@@ -118,7 +118,6 @@ final class DroppedDatabaseTest {
     }
 
     @Test
-    @Tag("slow")
     void databaseInATablespace_stillNeedsItsKey_alsoWhileTheTablespaceIsNotMounted() throws IOException {
         dropDatabase();
         destroyKey();

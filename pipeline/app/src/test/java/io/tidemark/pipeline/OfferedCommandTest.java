@@ -1,5 +1,6 @@
 package io.tidemark.pipeline;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class OfferedCommandTest {
     @Test
     void dryRunThatFindsAMissingPack_offersTheSameDryRun_withAnotherBackup(@TempDir Path directory) throws IOException {

@@ -1,5 +1,6 @@
 package io.tidemark.sinks.s3;
 
+import org.junit.jupiter.api.Tag;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.testing.ObjectStoreContract;
 import org.junit.jupiter.api.AfterAll;
@@ -7,6 +8,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Runs the contract against a scripted server. The module {@code it} runs it against real ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class ScriptedContractTest extends ObjectStoreContract {
     private final Scripted scripted = new Scripted(WriteOptions.PLAIN);
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.config.Limits;
@@ -27,6 +28,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 /** Which stores get retries, limits and counters. */
+@Tag("slow")
 final class StoreFlowTest {
     private static final StoreUnavailable DOWN = new StoreUnavailable("reset by peer", null);
     private static final ObjectName NAME = ObjectName.of("a");

@@ -33,6 +33,7 @@ import reactor.test.StepVerifier;
  * Archiving goes on if a key file cannot be used that the segment does not need, or if the repository holds an unusable copy of
  * the key files.
  */
+@Tag("slow")
 final class BadKeyFilesTest {
     private static final String ENCRYPTED = "00000001000000000000000A";
     private static final String SECOND = "00000001000000000000000B";
@@ -108,7 +109,6 @@ final class BadKeyFilesTest {
 
     /** While the key server is away, only the capture opens these segments. */
     @Test
-    @Tag("slow")
     void foreignObjectsInPlaceOfCaptures_doNotStopSegmentsAsFound_whoseCapturesGetOtherNames() throws IOException {
         TdeServer.takeKey(bench);
         pushed(ENCRYPTED);

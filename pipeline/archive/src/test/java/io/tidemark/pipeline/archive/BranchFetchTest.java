@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A restored server follows one of two branches of WAL whose files have the same names. archive-get never delivers a file of
  * the other branch.
  */
+@Tag("slow")
 final class BranchFetchTest {
     private static final String NEXT = "000000010000000000000010";
 
@@ -79,7 +80,6 @@ final class BranchFetchTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentBehindTheEndOfTheBranch_isAbsent_thoughAnotherBranchGoesOn() {
         assertThat(fetch(NEXT, branch(rival, SEGMENT))).isInstanceOf(Absent.class);
         assertThat(fetch(NEXT, branch(first, null))).isInstanceOf(Found.class);

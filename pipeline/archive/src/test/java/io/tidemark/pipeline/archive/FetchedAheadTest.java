@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive;
 
+import org.junit.jupiter.api.Tag;
 import static io.tidemark.pipeline.archive.ArchiveBench.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,7 @@ import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 /** Segments that are fetched into memory before PostgreSQL asks for them. They pass the same checks as any other file. */
+@Tag("slow")
 final class FetchedAheadTest {
     private static final String ENCRYPTED = "00000001000000000000000A";
 

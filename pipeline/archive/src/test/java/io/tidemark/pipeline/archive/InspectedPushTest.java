@@ -48,6 +48,7 @@ import reactor.test.StepVerifier;
  * The facts that archive-push finds in a segment are the same as those that are found later in a segment that was stored
  * without them.
  */
+@Tag("slow")
 final class InspectedPushTest {
     private static final long SEED = 20261224_03;
     private static final int MIB = WalSegmentSize.MIN.bytes();
@@ -78,7 +79,6 @@ final class InspectedPushTest {
     }
 
     @Test
-    @Tag("slow")
     void realSegmentsWithRecordsOfPgTde_haveTheSameFacts() throws IOException {
         bench.system = new SystemIdentifier(WalFixtures.BASIC_SYSTEM);
         for (String segment : WalFixtures.BASIC) {
@@ -89,7 +89,6 @@ final class InspectedPushTest {
     }
 
     @Test
-    @Tag("slow")
     void madeSegments_haveTheSameFacts_alsoWithRecordsThatAreCutOrDamaged() throws IOException {
         bench.system = new SystemIdentifier(MadeWal.SYSTEM);
         Random random = new Random(SEED);

@@ -25,6 +25,7 @@ import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 /** Files of a timeline that was left in a switchover or a promotion. Archiving goes on, and nothing is lost. */
+@Tag("slow")
 final class LeftTimelineTest {
     private static final String OBJECT = SYSTEM + "/wal/00000001/0000000100000000/" + SEGMENT;
     /** The segment goes from 0/F00000 to 0/1000000. */
@@ -156,7 +157,6 @@ final class LeftTimelineTest {
     }
 
     @Test
-    @Tag("slow")
     void rivalSegments_passWhenTheirServerHasGoneOnToANewTimeline() throws IOException {
         byte[] first = ArchiveBench.segment(SEGMENT, 1);
         byte[] second = ArchiveBench.segment(SEGMENT, 2);

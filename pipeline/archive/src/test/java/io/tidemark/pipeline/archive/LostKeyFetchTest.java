@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** archive-get for WAL whose principal key is lost, and for a server whose keys Tidemark cannot read. */
+@Tag("slow")
 final class LostKeyFetchTest {
     private static final String FIRST = "00000001000000000000000A";
     private static final String SECOND = "00000001000000000000000B";

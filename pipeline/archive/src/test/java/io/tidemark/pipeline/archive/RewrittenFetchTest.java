@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.SecretBytes;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * archive-get for a copy that has another principal key than its origin. The origin's key rotations must have no effect in the
  * copy.
  */
+@Tag("slow")
 final class RewrittenFetchTest {
     private static final String ROTATIONS = "00000001000000000000000D";
     private static final String FIRST_KEY = "000000010000000000000001";

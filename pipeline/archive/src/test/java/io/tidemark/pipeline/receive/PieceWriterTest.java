@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.receive;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,6 +36,7 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /** The next piece is prepared while one is stored, and still no repository gets them out of order. */
+@Tag("slow")
 final class PieceWriterTest {
     private static final SystemIdentifier SYSTEM = new SystemIdentifier(7_000_000_000_000_000_001L);
     private static final String CLUSTER = "3f0c9a52-7b1e-4c55-9d0e-2b6f0a1c8e77";

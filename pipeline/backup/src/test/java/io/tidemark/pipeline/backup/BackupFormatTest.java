@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups before and after a change of {@code backup.format}. */
+@Tag("slow")
 final class BackupFormatTest {
     private static final String TABLE = "base/5/20000";
     private static final int PAGES = 256;
@@ -43,7 +44,6 @@ final class BackupFormatTest {
     }
 
     @Test
-    @Tag("slow")
     void secondFormat_buildsOnTheFirst_andStoresOnlyWhatHasChanged() throws IOException {
         BackupLabel first = run(BackupFormat.FIRST).header().label();
         for (int round = 0; round < 2; round++) {

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Content of a backup of a stopped directory. */
+@Tag("slow")
 final class DirectoryBackupTest {
     private BackupBench bench;
 
@@ -62,7 +63,6 @@ final class DirectoryBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void run_ofAStoppedDirectory_canBeReadBackByteForByte() throws IOException {
         Shelf shelf = bench.shelf();
         bench.cluster.write("log/a.log", bench.cluster.bytes(3_000_001));
@@ -215,7 +215,6 @@ final class DirectoryBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void zeros_areNotStoredWhateverTheirNumber() throws IOException {
         Shelf shelf = bench.shelf();
         try (RandomAccessFile sparse =
@@ -299,7 +298,6 @@ final class DirectoryBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void manifestFacts_findAPathWithoutReadingTheManifest() throws IOException {
         Shelf shelf = bench.shelf();
         for (int i = 0; i < 9_000; i++) {

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A repository fails in the middle of a restore, and the restore continues with another one. */
+@Tag("slow")
 final class RepositoryFailoverTest {
     private static final String VERSION = "PG_17_202406281";
     private static final Header OLD =
@@ -82,7 +83,6 @@ final class RepositoryFailoverTest {
     }
 
     @Test
-    @Tag("slow")
     void repositoryDiesAtAnyPoint_sameBackupInAnother_thatOneCompletesIt() throws IOException {
         small(NEW).store(paris);
         small(NEW).store(oslo);
@@ -145,7 +145,6 @@ final class RepositoryFailoverTest {
      * directory nor outside.
      */
     @Test
-    @Tag("slow")
     void repositoryDiesAtAnyPoint_anotherBackupInAnother_itsOwnPlanReplacesWhatWasWritten() throws IOException {
         Path onlyNew = Files.createDirectory(scratch.resolve("only-new"));
         small(NEW)

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A key ring in the data directory is restored as it was at the backup. The restored server looks for its keys only there, so
  * missing keys must be added.
  */
+@Tag("slow")
 final class RingOfACopyTest {
     private static final int RECORD = 292;
     private static final String RING = "keyring.per";
@@ -104,7 +105,6 @@ final class RingOfACopyTest {
     /** The ring was copied before the keys were changed. The key files in the backup already need the new keys. */
     @ParameterizedTest
     @ValueSource(strings = {"keyring.per", "TARGET/keyring.per"})
-    @Tag("slow")
     void ringThatIsOlderThanTheKeys_getsThoseThatTheServerWillAskFor(String path) throws IOException {
         byte[] old = Arrays.copyOf(ring, RECORD);
         store(path.replace("TARGET", bench.target().toString()), old);
@@ -126,7 +126,6 @@ final class RingOfACopyTest {
 
     /** Replay asks for this key in the middle of the recovery. */
     @Test
-    @Tag("slow")
     void keyThatTheWalChangesTo_isAddedToo() throws IOException {
         store(RING, ring);
         byte[] later = TdeBench.record("of next year", RandomContent.random(32, 7));
@@ -147,7 +146,6 @@ final class RingOfACopyTest {
     }
 
     @Test
-    @Tag("slow")
     void keyThatIsNowhere_isRefusedBeforeAnythingIsWritten() throws IOException {
         byte[] withoutTheLast = Arrays.copyOf(ring, ring.length - RECORD);
         store(RING, withoutTheLast);

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.gaps;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;
 
 /** The fixture's backup ends in segment 3 at 2 o'clock on 27 November, and the later backup in segment 7 one day later. */
+@Tag("slow")
 final class GapReportTest {
     private static final Instant FIRST = Instant.parse("2026-11-27T02:00:00Z");
     private static final Instant LATER = Instant.parse("2026-11-28T02:00:00Z");

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The index of backups and the daemon's short listings must not hide a change, nor decide a deletion. */
+@Tag("slow")
 final class CachesTest {
     private final Estate estate = new Estate();
     private final List<BackupLabel> labels = new ArrayList<>();

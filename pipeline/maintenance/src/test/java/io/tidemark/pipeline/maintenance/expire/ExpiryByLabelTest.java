@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A person names one backup. That overrides the rules that count backups, and nothing else. */
+@Tag("slow")
 final class ExpiryByLabelTest {
     private static final RetentionPolicy NO_RULES = new RetentionPolicy(RetentionRules.NONE, ZoneOffset.UTC);
     private static final RetentionPolicy AT_ONCE = Estate.keepLast(9, Duration.ZERO);
@@ -76,7 +77,6 @@ final class ExpiryByLabelTest {
     }
 
     @Test
-    @Tag("slow")
     void twoRunsThatCountOnEachOthersBackup_leaveOne() throws InterruptedException {
         for (long seed = 1; seed <= 12; seed++) {
             Turns turns = new Turns(seed);

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import org.junit.jupiter.api.Tag;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +26,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Which objects are locked again, and until when. */
+@Tag("slow")
 final class LockExtensionTest {
     private static final Duration MONTH = Duration.ofDays(30);
     private static final String PACK =

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.log;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The index of a log whose directories have four segments of 1 GiB each. */
+@Tag("slow")
 final class LogIndexTest {
     private static final WalSegmentSize SIZE = new WalSegmentSize(1 << 30);
     private static final Instant NOON = Instant.parse("2026-11-22T12:00:00Z");

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys.vault;
 
+import org.junit.jupiter.api.Tag;
 import static io.tidemark.pipeline.keys.Await.one;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.scheduler.Schedulers;
 
 /** No token is sent before the server's certificate was checked. */
+@Tag("slow")
 class VaultTlsTest {
     private static final EventLoops LOOPS = EventLoops.open(1);
     private static final KeyReference KEY = KeyReference.named("tidemark-prod");

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.tde.replay;
 
+import org.junit.jupiter.api.Tag;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -42,6 +43,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests which keys a recovery will request, according to facts and to the WAL itself. */
+@Tag("slow")
 final class KeysOfReplayTest {
     private static final TimelineHistory HISTORY = TimelineHistory.none(TimelineId.FIRST);
     private static final String FIRST = "000000010000000000000001";

@@ -64,6 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Restores with WAL that was archived while the principal key was not available, and that is still stored under pg_tde's
  * encryption.
  */
+@Tag("slow")
 final class EncryptedWalCheckTest {
     private static final WalSegmentName OUTAGE = Wal.segment(1, 6);
     private static final KeySources NO_KEYS = TdeOrigin.sources(null, Map.of());
@@ -93,7 +94,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentsOfAnOutage_areOnTheWay_withTheKeysThatTheRepositoryKeeps() {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -108,7 +108,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentsOfAnOutage_areOnTheWay_whenThePrincipalKeyIsBack() {
         stored(TdeOrigin.Keys.LEFT_OUT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -120,7 +119,6 @@ final class EncryptedWalCheckTest {
 
     /** No later segment shows that there is more WAL. The restore must not end before this one. */
     @Test
-    @Tag("slow")
     void latest_goesThroughTheLastSegment_thatIsStoredAsFoundToo() {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -133,7 +131,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void keyThatIsStillAway_refusesTheRestore_beforeAnythingIsWritten() {
         stored(TdeOrigin.Keys.LEFT_OUT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -150,7 +147,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentWhoseKeysAreLost_isOnTheWayIfItWasStreamed() {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, new Capture(new Node("db9-000000"), capture.capture()), encrypted(OUTAGE));
@@ -170,7 +166,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentBehindTheTarget_needsNoKey() {
         stored(TdeOrigin.Keys.KEPT);
         Capture gone = new Capture(new Node("db9-000000"), capture.capture());
@@ -189,7 +184,6 @@ final class EncryptedWalCheckTest {
 
     /** If the keys of one server are lost, the segment of the other server has the same WAL. */
     @Test
-    @Tag("slow")
     void segmentOfTwoServers_needsTheKeysOfOne() {
         stored(TdeOrigin.Keys.KEPT);
         Capture gone = new Capture(new Node("db0-000000"), capture.capture());
@@ -200,7 +194,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void keysThatOpenSomethingElse_refuseTheRestore() {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(Wal.segment(1, 7)));
@@ -243,7 +236,6 @@ final class EncryptedWalCheckTest {
      * names there.
      */
     @Test
-    @Tag("slow")
     void namesThatNoSegmentOfTheClusterHas_areLeftOut() {
         stored(TdeOrigin.Keys.KEPT);
         WalSegmentName odd = WalSegmentName.parse("000000010000000000000100");
@@ -258,7 +250,6 @@ final class EncryptedWalCheckTest {
 
     /** WAL encryption was switched on after the backup. The only segment that shows it is still encrypted. */
     @Test
-    @Tag("slow")
     void segmentAsFound_showsThatTheOriginEncryptsItsWal() {
         byte[] header = Arrays.copyOf(TdeSet.bundled("basic").keyFile("wal_keys"), PrincipalKeyHeader.BYTES);
         Capture before =
@@ -273,7 +264,6 @@ final class EncryptedWalCheckTest {
 
     /** Replay asks for this key, and stops half-way if it is missing. */
     @Test
-    @Tag("slow")
     void keyThatWasChangedDuringTheOutage_isInThePlan() {
         MadeWal made = MadeWal.of(Wal.SIZE.bytes(), 8192, 17);
         made.record(0, 0x20, new byte[300]);
@@ -296,7 +286,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void targetInASegmentAsFound_isLookedUpThere() {
         Instant time = Instant.parse("2026-11-27T02:01:00Z");
         MadeWal made = MadeWal.of(Wal.SIZE.bytes(), 8192, 17);
@@ -337,7 +326,6 @@ final class EncryptedWalCheckTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentThatOpensAndIsDamagedFurtherOn_refusesAnotherPrincipalKey() {
         stored(TdeOrigin.Keys.KEPT);
         byte[] wal = MadeSegment.of(OUTAGE.toString(), Wal.SIZE.bytes(), Backups.SYSTEM.value(), 1)
@@ -358,7 +346,6 @@ final class EncryptedWalCheckTest {
 
     /** archive-get refuses them, so a plan that counts on them would lead to a recovery that stops. */
     @Test
-    @Tag("slow")
     void differentSegmentsOfTwoServers_refuseThePlan() {
         stored(TdeOrigin.Keys.KEPT);
         ObjectName first = bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
