@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli;
 
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
@@ -83,6 +84,10 @@ public final class TestCommands {
             context.site().settle();
         }
     }
+
+public static Output output(PrintStream stream) {
+return new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, Verbosity.NORMAL).out();
+}
 
     /** Returns a site in this directory, for a test that runs a part of a command. */
     public Site site(Engine engine, EventLog events) {

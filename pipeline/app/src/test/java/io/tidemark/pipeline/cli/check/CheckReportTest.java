@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,7 +47,7 @@ final class CheckReportTest {
         assertThat(report.worst()).isEqualTo(ExitCode.DONE);
         assertThat(report.nagiosCode()).isEqualTo(ExitCode.DONE);
         assertThat(report.nagiosLine()).isEqualTo(report(OK).nagiosLine());
-        assertThat(report.json(/* dryRun= */ false))
+        assertThat(Json.of(report.json(/* dryRun= */ false)))
                 .contains(
                         "{\"status\":\"ok\",\"probe\":\"pg_tde\",\"found\":\"plain\",\"hint\":\"encrypt it\",\"advice\":\"plain-wal\",\"name\":\"plain-wal\"}");
         assertThat(CheckReport.lines(advice, /* coloured= */ false))
@@ -93,7 +94,7 @@ final class CheckReportTest {
     @Test
     void json_isOneObjectWithEveryFinding() {
         JsonObject json = JsonParser.parseString(
-                        report(OK, WARN, failed(FailureKind.KEYS)).json(/* dryRun= */ true))
+                        Json.of(report(OK, WARN, failed(FailureKind.KEYS)).json(/* dryRun= */ true)))
                 .getAsJsonObject();
 
         assertThat(json.toString())

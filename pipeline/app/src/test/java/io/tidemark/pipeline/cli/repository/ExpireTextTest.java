@@ -43,9 +43,9 @@ final class ExpireTextTest {
                                 SYSTEM,
                                 Fate.EXPIRED,
                                 List.of("no rule keeps it"),
-                                Instant.parse("2026-12-04T02:00:00.123Z")),
+                                Instant.parse("2026-12-04T02:00:00.123Z"), null),
                         new Outcome(
-                                NEW, SYSTEM, Fate.KEPT, List.of("it is the newest", "it is one of the last 1"), null)),
+                                NEW, SYSTEM, Fate.KEPT, List.of("it is the newest", "it is one of the last 1"), null, null)),
                 12,
                 3,
                 3 << 20,

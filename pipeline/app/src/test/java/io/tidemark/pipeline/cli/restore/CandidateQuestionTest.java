@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.cli.TestCommands;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -58,7 +59,7 @@ final class CandidateQuestionTest {
     void number_choosesItsLine_andLeavesTheNextAnswer() {
         Confirmation person = typing("2\ny\n");
 
-        assertThat(new CandidateQuestion(err, person).of(candidates).xid()).isEqualTo(711);
+        assertThat(new CandidateQuestion(TestCommands.output(err), person).of(candidates).xid()).isEqualTo(711);
         awaitDone(person.ask("restore"));
         assertThat(said.toString(StandardCharsets.UTF_8))
                 .contains(
@@ -77,7 +78,7 @@ final class CandidateQuestionTest {
                 List.of(),
                 null);
 
-        assertThatThrownBy(() -> new CandidateQuestion(err, null).of(toUndo))
+        assertThatThrownBy(() -> new CandidateQuestion(TestCommands.output(err), null).of(toUndo))
                 .isInstanceOfSatisfying(
                         RefusedForSafety.class,
                         refused -> assertThat(refused.hint().orElseThrow()).endsWith("--xid 711 --database crm"));
@@ -87,14 +88,14 @@ final class CandidateQuestionTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "y\n", "0\n", "3\n", "711\n", "99999999999\n"})
     void otherAnswer_choosesNothing(String answer) {
-        assertThatThrownBy(() -> new CandidateQuestion(err, typing(answer)).of(candidates))
+        assertThatThrownBy(() -> new CandidateQuestion(TestCommands.output(err), typing(answer)).of(candidates))
                 .isInstanceOf(UsageError.class);
     }
 
     @Test
     void withoutATerminal_theListIsPrinted_andNothingIsChosen() {
         assertThatThrownBy(() ->
-                        new CandidateQuestion(err, new Confirmation(err, null, Schedulers.immediate())).of(candidates))
+                        new CandidateQuestion(TestCommands.output(err), new Confirmation(err, null, Schedulers.immediate())).of(candidates))
                 .isInstanceOf(RefusedForSafety.class);
         assertThat(said.toString(StandardCharsets.UTF_8)).contains("5000 rows").doesNotContain("which one?");
     }

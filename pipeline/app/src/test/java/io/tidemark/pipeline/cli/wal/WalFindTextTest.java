@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.cli.TestCommands;
+import io.tidemark.pipeline.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,9 +63,7 @@ final class WalFindTextTest {
     private static String printed(WalFindText text) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-        Console console =
-                new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, GlobalOptions.Verbosity.NORMAL);
-        text.print(console.out(), console.out());
+        text.print(TestCommands.output(stream), TestCommands.output(stream));
         return out.toString(StandardCharsets.UTF_8);
     }
 
@@ -198,7 +198,7 @@ final class WalFindTextTest {
 
     @Test
     void json_hasTheSame() {
-        assertThat(text(points(), point("a\"b", NOON)).json())
+        assertThat(Json.of(text(points(), point("a\"b", NOON)).json()))
                 .hasToString("{\"repository\":\"paris\",\"system\":\"7\",\"from\":\"2026-11-22T12:00:00.000000Z\","
                         + "\"to\":\"2026-11-22T12:01:30.000000Z\",\"events\":[{\"event\":\"restore-point\","
                         + "\"time\":\"2026-11-22T12:00:00.000000Z\",\"timeline\":1,\"lsn\":\"0/3000060\",\"name\":\"a\\\"b\"}],"

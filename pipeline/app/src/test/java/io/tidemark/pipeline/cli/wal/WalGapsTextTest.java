@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -44,7 +45,7 @@ final class WalGapsTextTest {
                         "  1 segment is stored, but still encrypted by pg_tde: `tidemark wal convert` decrypts them",
                         "  no restore can reach the newest moment until you take a new backup: `tidemark backup`",
                         "  if another repository has the missing segments: `tidemark copy --to paris`");
-        assertThat(JsonParser.parseString(text(report).json())
+        assertThat(JsonParser.parseString(Json.of(text(report).json()))
                         .getAsJsonObject()
                         .get("newestCanBeRestored")
                         .getAsBoolean())

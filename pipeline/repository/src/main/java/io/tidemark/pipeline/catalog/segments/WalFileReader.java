@@ -104,10 +104,9 @@ public record WalFileReader(
     /** Reads one of the objects of a {@code .partial} file, which pg_tde may still encrypt. */
     Flux<ByteBuf> readPartial(CatalogName name) {
         return name.original() instanceof CatalogName.AsFound
-                ? encrypted(
-                        List.of(name.objectName()),
+                ? objects.names(name.objectName().value()).collectList().flatMapMany(copies -> encrypted(copies,
                         Extent.PARTIAL,
-                        new ObjectMissing(name.objectName() + " is a complete segment", null))
+                        new ObjectMissing(name.objectName() + " is a complete segment", null)))
                 : archived(name.objectName());
     }
 
@@ -183,10 +182,11 @@ public record WalFileReader(
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .filter(name -> name.original() instanceof CatalogName.AsFound)
                 .transform(inTurn(
-                        name -> objects.facts(name.objectName())
+                        name -> objects.exactly().facts(name.objectName())
                                 .map(facts -> new SegmentForm(name, facts))
                                 .doOnError(Unreadable::isDamaged, why -> corrupt.put(name.objectName(), why))
-                                .onErrorComplete(Unreadable::isDamagedOrMissing),
+.onErrorResume(Unreadable::isDamaged, why -> objects.met(name.objectName()).then(Mono.empty()))
+.onErrorComplete(ObjectMissing.class),
                         1))
                 .filter(form -> form.extent() == extent)
                 .collectList()

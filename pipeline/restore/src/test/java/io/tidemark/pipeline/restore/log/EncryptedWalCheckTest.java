@@ -366,10 +366,11 @@ final class EncryptedWalCheckTest {
     @Test
     void partialSegment_isReadUpToItsEnd() {
         stored(TdeOrigin.Keys.KEPT);
-        byte[] written = Arrays.copyOf(
-                MadeSegment.of(OUTAGE.toString(), Wal.SIZE.bytes(), Backups.SYSTEM.value(), 1)
-                        .full(),
-                1 << 16);
+MadeWal wal = MadeWal.from(OUTAGE.start(Wal.SIZE), Wal.SIZE.bytes());
+wal.commit(700, Instant.EPOCH);
+byte[] written = Arrays.copyOf(wal.bytes(), (int) wal.position().distanceFrom(wal.start()));
+// The header of the first page names the cluster.
+ByteBuffer.wrap(written).order(ByteOrder.LITTLE_ENDIAN).putLong(24, Backups.SYSTEM.value());
         bench.repository.asFound(
                 OUTAGE,
                 capture,
@@ -380,10 +381,7 @@ final class EncryptedWalCheckTest {
 
         byte[] read = await(segments.partials(OUTAGE, Wal.SIZE).single().flatMap(Buffers::bytes));
 
-        assertThat(read)
-                .hasSize(Wal.SIZE.bytes())
-                .startsWith(Arrays.copyOf(written, 1 << 15))
-                .endsWith(new byte[8192]);
+assertThat(Arrays.mismatch(read, Arrays.copyOf(written, Wal.SIZE.bytes()))).isNegative();
     }
 
     private KeySources sources() {
