@@ -1,6 +1,5 @@
 package io.tidemark.it.api;
 
-import java.nio.file.NoSuchFileException;
 import io.netty.buffer.ByteBufAllocator;
 import io.tidemark.pipeline.api.BackupOptions;
 import io.tidemark.pipeline.api.Cluster;
@@ -14,6 +13,7 @@ import io.tidemark.pipeline.api.TidemarkFailure;
 import io.tidemark.pipeline.api.TidemarkOptions;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.ZoneId;
@@ -58,8 +58,8 @@ public final class ApiCalls {
             for (Path descriptor : descriptors.toList()) {
                 String open = target(descriptor);
                 complainIf(open.endsWith(".lock") || isConnection(open), open + " is still open");
-}
-}
+            }
+        }
         // Netty logs a lost buffer at an allocation after its collection.
         for (int i = 0; i < 5; i++) {
             System.gc();
@@ -67,13 +67,13 @@ public final class ApiCalls {
         }
     }
 
-private static String target(Path descriptor) throws IOException {
-try {
-return Files.readSymbolicLink(descriptor).toString();
-} catch (NoSuchFileException closedMeanwhile) {
-return "";
-}
-}
+    private static String target(Path descriptor) throws IOException {
+        try {
+            return Files.readSymbolicLink(descriptor).toString();
+        } catch (NoSuchFileException closedMeanwhile) {
+            return "";
+        }
+    }
 
     private static boolean isConnection(String open) throws IOException {
         for (String table : List.of("/proc/self/net/tcp", "/proc/self/net/tcp6")) {
@@ -121,7 +121,8 @@ return "";
     }
 
     private static void cancel(TidemarkOptions options, String directory) {
-for (TidemarkOptions way : List.of(options.withSetting("backup.read", "files"), options.withSetting("backup.max-rate", "1MiB"))) {
+        for (TidemarkOptions way :
+                List.of(options.withSetting("backup.read", "files"), options.withSetting("backup.max-rate", "1MiB"))) {
             show(with(
                     way,
                     cluster -> cluster.backup(BACKUP)

@@ -53,9 +53,17 @@ final class AdoptionTest {
 
             cluster.newDirectory(
                     cluster.directory().relativize(cluster.repository("second")).toString());
-            assertThat(adopt(0, server, "--yes", "--trust-saved=yes"))
+            assertThat(adopt(0, server, "--yes", "--trust-saved=yes", "--rotate-keys"))
                     .contains(
                             "repositories  first, second", "systemctl enable --now tidemark", "all commits wait until");
+            assertThat(onNewHost(0, "keys", "status"))
+                    .containsPattern("generation  1  for other keys.*\n +recipient ")
+                    .contains("generation  3  2 keys");
+            assertThat(cluster.product()
+                            .withConfiguration(etc.resolve("tidemark.yaml"))
+                            .run("check", "--dry-run")
+                            .said())
+                    .contains("the private recovery key is still on this host");
             String written = Files.readString(etc.resolve("tidemark.yaml"));
             assertThat(adopt(0, server, "--yes", "--set=cluster.prod.retention.keep-last=1"))
                     .doesNotContain("keyset  ");

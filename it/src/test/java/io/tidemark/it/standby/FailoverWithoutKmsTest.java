@@ -11,8 +11,10 @@ import io.tidemark.it.cluster.WalReceiver;
 import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,56 @@ final class FailoverWithoutKmsTest {
 
         assertThat(cluster.recovered("restored", "--time", target.time())).isEqualTo(target.state());
         cluster.run("verify", "--deep");
+    }
+
+    @Test
+    void oldPrincipalKey_isDestroyed_onlyAfterTheServerTheBackupsAndTheStandbyHaveLeftIt() throws Exception {
+        begin();
+        Standby standby = Standby.of(cluster, primary, "standby", "--standby");
+        assertThat(destroy(8)).contains("uses it for");
+        standby.sql("SELECT pg_wal_replay_pause()");
+        try (Connection session = primary.connect()) {
+            PgTde.rotate(session, "next", "kms");
+        }
+        write();
+        cluster.backup(primary, "--full");
+        assertThat(destroy(8)).contains("a restore of backup").doesNotContain("uses it for");
+        for (int run = 0; run < 2; run++) {
+            cluster.run(
+                    "expire",
+                    "--set",
+                    "cluster.prod.retention.keep-last=1",
+                    "--set",
+                    "cluster.prod.retention.grace=0s");
+        }
+        assertThat(destroy(8)).contains("may still use earlier keys").doesNotContain("a restore of backup");
+        standby.sql("SELECT pg_wal_replay_resume()");
+        standby.follow(primary);
+        new Standby(cluster, primary)
+                .await("SELECT bool_and(replay_lsn = sent_lsn) FROM pg_stat_replication", "the standby has reported");
+
+        destroy(0);
+
+        for (PostgresServer server : List.of(primary, standby.server())) {
+            server.stop();
+            server.start();
+        }
+        assertThat(cluster.recovered("restored", "--latest"))
+                .isEqualTo(ledger.last().state());
+    }
+
+    private String destroy(int exit) {
+        Programs.Outcome outcome = cluster.product()
+                .run(
+                        "kmip",
+                        "destroy",
+                        "--name",
+                        "at-the-kms",
+                        "--yes",
+                        "--set",
+                        "cluster.prod.connection=" + cluster.connection(primary));
+        assertThat(outcome.exit()).as(outcome.said()).isEqualTo(exit);
+        return outcome.said();
     }
 
     /** After a rotation the repository has the WAL key. After a restart it has only the pieces. */

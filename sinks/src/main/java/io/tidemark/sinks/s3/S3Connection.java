@@ -1,8 +1,5 @@
 package io.tidemark.sinks.s3;
 
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import software.amazon.awssdk.utils.ThreadFactoryBuilder;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.proxy.HttpProxy;
@@ -13,6 +10,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,6 +31,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.S3AsyncClientBuilder;
 import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.utils.ThreadFactoryBuilder;
 
 /**
  * A client for one bucket, with its connections, event loops and credentials. Opening it reads the trusted certificates, but
@@ -89,8 +89,10 @@ public final class S3Connection implements AutoCloseable {
             CredentialSource credentials,
             SdkEventLoopGroup loops,
             SdkAsyncHttpClient http,
-            S3AsyncClient client, ScheduledExecutorService timer, Tools tools) {
-this.timer = timer;
+            S3AsyncClient client,
+            ScheduledExecutorService timer,
+            Tools tools) {
+        this.timer = timer;
         this.settings = settings;
         this.credentials = credentials;
         this.loops = loops;
@@ -113,9 +115,12 @@ this.timer = timer;
                 : ProxiedClient.of(proxy, () -> http(settings, tools, loops));
         try {
             Executor completions = new AfterAnswer(loops.eventLoopGroup(), tools.files());
-ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(LOOPS, new ThreadFactoryBuilder().threadNamePrefix("s3-timer").build());
-timer.setRemoveOnCancelPolicy(true);
-return new S3Connection(settings, source, loops, http, client(settings, source, http, completions, timer), timer, tools);
+            ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+                    LOOPS,
+                    new ThreadFactoryBuilder().threadNamePrefix("s3-timer").build());
+            timer.setRemoveOnCancelPolicy(true);
+            return new S3Connection(
+                    settings, source, loops, http, client(settings, source, http, completions, timer), timer, tools);
         } catch (RuntimeException e) {
             http.close();
             end(loops);
@@ -149,7 +154,7 @@ return new S3Connection(settings, source, loops, http, client(settings, source, 
         client.close();
         http.close();
         end(loops);
-timer.shutdownNow();
+        timer.shutdownNow();
         credentials.close();
     }
 
@@ -162,7 +167,11 @@ timer.shutdownNow();
     }
 
     private static S3AsyncClient client(
-            S3Settings settings, CredentialSource source, SdkAsyncHttpClient http, Executor completions, ScheduledExecutorService timer) {
+            S3Settings settings,
+            CredentialSource source,
+            SdkAsyncHttpClient http,
+            Executor completions,
+            ScheduledExecutorService timer) {
         S3AsyncClientBuilder builder = S3AsyncClient.builder()
                 .credentialsProvider(source)
                 .putAuthScheme(new PlainHttpSigner())
@@ -177,7 +186,8 @@ timer.shutdownNow();
                         .chunkedEncodingEnabled(false)
                         .expectContinueEnabled(false)
                         .build())
-                .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()).scheduledExecutorService(timer))
+                .overrideConfiguration(override ->
+                        override.retryStrategy(AwsRetryStrategy.doNotRetry()).scheduledExecutorService(timer))
                 .asyncConfiguration(async ->
                         async.advancedOption(SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, completions));
         if (settings.endpoint() != null) {

@@ -1,6 +1,5 @@
 package io.tidemark.sinks.s3;
 
-import java.util.concurrent.TimeoutException;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -96,7 +96,11 @@ final class S3Requests {
             CompletableFuture<T> wanted = running.copy();
             var unused = wanted.whenComplete((answer, error) -> {
                 if (wanted.isCancelled()) {
-                    var unusedToo = tools.files().schedule(() -> running.completeExceptionally(new TimeoutException()), AFTER_CANCEL.toMillis(), TimeUnit.MILLISECONDS);
+                    var unusedToo = tools.files()
+                            .schedule(
+                                    () -> running.completeExceptionally(new TimeoutException()),
+                                    AFTER_CANCEL.toMillis(),
+                                    TimeUnit.MILLISECONDS);
                 }
             });
             return wanted;

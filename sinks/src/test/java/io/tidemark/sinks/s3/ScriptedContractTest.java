@@ -1,9 +1,9 @@
 package io.tidemark.sinks.s3;
 
-import org.junit.jupiter.api.Tag;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.testing.ObjectStoreContract;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /** Runs the contract against a scripted server. The module {@code it} runs it against real ones. */

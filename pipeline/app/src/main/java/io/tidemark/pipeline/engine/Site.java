@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.engine;
 
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.damage.DamageRecorder;
@@ -26,9 +27,11 @@ import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.pipeline.tde.TdeCertificates;
 import io.tidemark.pipeline.tde.TdeDirectory;
+import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.decorator.Meter;
 import io.tidemark.sinks.decorator.StoreOperation;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -38,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -294,6 +298,25 @@ public final class Site {
                                     own, cluster.tde().providers().keySet(), keyServers(), files()))
                     .all();
         });
+    }
+
+    /** Returns the KMIP servers that the cluster's pg_tde knows; none if its data directory is not on this host. Blocks. */
+    public List<KeyProviderSettings.InKmip> tdeKeyServers(ClusterSettings cluster) {
+        Path directory = cluster.dataDirectory();
+        if (directory == null || Files.notExists(directory)) {
+            return List.of();
+        }
+        TdeProviders own =
+                new TdeProviders(TdeProviders.StandIns.of(Map.of()), keys(), keyServers(), directory, files());
+        TdeFiles found = TdeDirectory.read(directory, TdeFiles.Scope.WAL).inUse();
+        return found.providerOwners().stream()
+                .flatMap(owner -> found.providers(owner).stream())
+                .flatMap(file -> file.providers().stream())
+                .flatMap(one -> one.options() instanceof ProviderFile.KmipOptions options
+                        ? Stream.of(own.kmip(one, options))
+                        : Stream.empty())
+                .distinct()
+                .toList();
     }
 
     /** Returns the access to the keyset with which the cluster's objects are sealed. */

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli;
 
-import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
@@ -8,6 +7,7 @@ import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Console.Sink;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.Engine;
@@ -85,9 +85,9 @@ public final class TestCommands {
         }
     }
 
-public static Output output(PrintStream stream) {
-return new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, Verbosity.NORMAL).out();
-}
+    public static Output output(PrintStream stream) {
+        return new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, Verbosity.NORMAL).out();
+    }
 
     /** Returns a site in this directory, for a test that runs a part of a command. */
     public Site site(Engine engine, EventLog events) {

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import org.junit.jupiter.api.Tag;
 import static io.tidemark.pipeline.archive.ArchiveBench.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;

@@ -29,6 +29,11 @@ public record GenerationProblem(int number, Kind kind, String what) {
         TOO_FAR
     }
 
+    /** Returns whether the generation may be sound, and only needs a key that this host lacks. */
+    public boolean isForOtherKeys() {
+        return kind == Kind.NOT_A_RECIPIENT || kind == Kind.OTHER_KEY;
+    }
+
     @Override
     public String toString() {
         return "generation " + number + ": " + what;

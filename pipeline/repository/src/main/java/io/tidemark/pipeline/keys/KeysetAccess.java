@@ -2,11 +2,14 @@ package io.tidemark.pipeline.keys;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.crypto.keyset.Generation;
+import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -113,7 +116,8 @@ public final class KeysetAccess {
         return numbers(store)
                 .flatMapIterable(numbers -> numbers)
                 .take(GenerationSearch.REACH)
-                .transform(inTurn(number -> reader.read(number).map(reading -> status(number, reading)), 1));
+                .transform(inTurn(
+                        number -> reader.read(number).flatMap(reading -> status(reader, number, reading)), 1));
     }
 
     /** Returns the numbers of the generations that the repository lists, in ascending order. Other names are ignored. */
@@ -126,13 +130,17 @@ public final class KeysetAccess {
                 .collectList();
     }
 
-    private static GenerationStatus status(int number, Reading reading) {
+    private static Mono<GenerationStatus> status(GenerationReader reader, int number, Reading reading) {
         if (reading instanceof Valid valid) {
             int keys = valid.keyset().newestFirst().size();
             valid.close();
-            return GenerationStatus.valid(valid.generation(), keys);
+            return Mono.just(GenerationStatus.valid(valid.generation(), keys));
         }
-        return GenerationStatus.invalid(number, ((Invalid) reading).problem());
+        GenerationProblem problem = ((Invalid) reading).problem();
+        Mono<List<Recipient>> named = problem.isForOtherKeys()
+                ? reader.parsed(number).map(Generation::recipients).onErrorComplete(Detour.class)
+                : Mono.empty();
+        return named.defaultIfEmpty(List.of()).map(recipients -> GenerationStatus.invalid(number, problem, recipients));
     }
 
     private void tell(ObjectStore store, OpenedKeyset opened) {

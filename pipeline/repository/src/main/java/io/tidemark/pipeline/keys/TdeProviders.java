@@ -98,7 +98,8 @@ public final class TdeProviders {
         }
     }
 
-    KeyProviderSettings.InKmip kmip(ProviderFile.Provider provider, KmipOptions options) {
+    /** Returns the settings with which pg_tde asks a KMIP server. */
+    public KeyProviderSettings.InKmip kmip(ProviderFile.Provider provider, KmipOptions options) {
         try {
             return new KeyProviderSettings.InKmip(
                     provider.name(),

@@ -45,8 +45,11 @@ public final class EncryptedWal implements AutoCloseable {
 
     /** Emits the segment as the server has written it, given. */
     public Flux<ByteBuf> stored(EncryptedSegment segment) {
-        return objects.exactly().file(segment.objectName(), segment.size().bytes(), facts -> {})
-.onErrorResume(Unreadable::isDamaged, why -> objects.met(segment.objectName()).then(Mono.error(why)));
+        return objects.exactly()
+                .file(segment.objectName(), segment.size().bytes(), facts -> {})
+                .onErrorResume(
+                        Unreadable::isDamaged,
+                        why -> objects.met(segment.objectName()).then(Mono.error(why)));
     }
 
     /** Returns the stage that decrypts those bytes. It fails with {@link KeysFailed} before the first byte if the keys are not available. */

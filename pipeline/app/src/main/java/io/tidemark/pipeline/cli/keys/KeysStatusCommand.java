@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.crypto.keyset.Generation;
+import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -15,8 +16,11 @@ import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -83,14 +87,21 @@ public final class KeysStatusCommand implements Verb {
         if (root.used() > 0) {
             out.println("  used        generation " + root.used() + ", decrypted by " + root.openedBy());
         }
+        // Other generations show only the recipients that are not listed yet.
+        Set<String> listed =
+                root.recipients().stream().map(RecoverySheet::describe).collect(Collectors.toCollection(HashSet::new));
         for (GenerationStatus status : root.generations()) {
             out.println("  generation  " + status.number() + "  " + text(status));
-            Generation generation = status.generation();
-            if (generation != null && status.number() == root.used()) {
-                generation
-                        .recipients()
-                        .forEach(recipient -> out.println("    recipient " + RecoverySheet.describe(recipient)));
+            for (Recipient recipient : status.recipients()) {
+                String described = RecoverySheet.describe(recipient);
+                if (status.number() == root.used() || listed.add(described)) {
+                    out.println("    recipient " + described);
+                }
             }
+        }
+        if (root.used() > 0 && listed.size() > root.recipients().size()) {
+            out.println(
+                    "  note        a recipient of an earlier generation decrypts all that is stored until the next rotation after it: `tidemark keys rotate`");
         }
         Throwable failure = root.failure();
         if (failure != null) {
@@ -107,7 +118,8 @@ public final class KeysStatusCommand implements Verb {
         Generation generation = status.generation();
         GenerationProblem problem = status.problem();
         return generation == null
-                ? "does not count: " + Printable.of(problem == null ? "" : problem.what())
+                ? (problem != null && problem.isForOtherKeys() ? "for other keys: " : "does not count: ")
+                        + Printable.of(problem == null ? "" : problem.what())
                 : status.keys() + (status.keys() == 1 ? " key" : " keys") + ", made "
                         + UtcTime.format(generation.created());
     }
@@ -129,7 +141,7 @@ public final class KeysStatusCommand implements Verb {
 
     private record Opened(int keys, Instant created, String commitment, List<ShownRecipient> recipients) {}
 
-    private record Unusable(@Message String problem, String what) {}
+    private record Unusable(@Message String problem, String what, List<ShownRecipient> recipients) {}
 
     private static Shown shown(GenerationStatus status) {
         Generation generation = status.generation();
@@ -147,7 +159,12 @@ public final class KeysStatusCommand implements Verb {
         return new Shown(
                 status.number(),
                 null,
-                problem == null ? null : new Unusable(problem.kind().name().toLowerCase(Locale.ROOT), problem.what()));
+                problem == null
+                        ? null
+                        : new Unusable(
+                                problem.kind().name().toLowerCase(Locale.ROOT),
+                                problem.what(),
+                                ShownRecipient.of(status.recipients())));
     }
 
     static @Nullable String message(@Nullable Throwable failure) {

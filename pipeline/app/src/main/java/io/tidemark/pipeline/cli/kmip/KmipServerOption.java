@@ -14,7 +14,7 @@ final class KmipServerOption {
             names = "--provider",
             paramLabel = "NAME",
             description =
-                    "The key service: NAME in keys.provider.NAME.kmip of the configuration. Not needed if there is "
+                    "The key service: NAME in keys.provider.NAME.kmip of the configuration, or a provider of pg_tde. Not needed if there is "
                             + "only one.")
     @Nullable
     String provider;
@@ -27,6 +27,11 @@ final class KmipServerOption {
                 .map(KeyProviderSettings.InKmip.class::cast)
                 .filter(settings -> provider == null || settings.name().equals(provider))
                 .toList();
+        if (those.isEmpty() && !context.configuration().clusters().isEmpty()) {
+            those = context.site().tdeKeyServers(context.cluster()).stream()
+                    .filter(settings -> provider == null || settings.name().equals(provider))
+                    .toList();
+        }
         return switch (those.size()) {
             case 0 -> throw none(all);
             case 1 -> context.site().kmip(those.get(0));
@@ -38,7 +43,7 @@ final class KmipServerOption {
                                         those.stream()
                                                 .map(KeyProviderSettings.InKmip::name)
                                                 .toList()),
-                        "choose one: --provider NAME");
+                        "choose one: --provider NAME. If their names are the same, describe one under keys.provider.NAME.kmip");
         };
     }
 

@@ -30,9 +30,14 @@ final class AdoptOptions {
                     "With --adopt: go on without a saved setting or group, such as repository.local, or without recipient.NAME; may be repeated.")
     List<String> leftOut = List.of();
 
+    @Option(
+            names = "--rotate-keys",
+            description = "With --adopt: the lost host's key no longer decrypts what is stored from now on.")
+    boolean rotateKeys;
+
     void requireFitting() {
-        if (!adopt && (trust != null || !leftOut.isEmpty())) {
-            throw new UsageError("--trust-saved and --leave-out have no meaning without --adopt");
+        if (!adopt && (trust != null || rotateKeys || !leftOut.isEmpty())) {
+            throw new UsageError("--rotate-keys, --trust-saved and --leave-out have no meaning without --adopt");
         }
         if (trust != null && !trust.matches("yes|no")) {
             throw new UsageError("--trust-saved '" + trust + "', expected yes or no");

@@ -9,6 +9,8 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.config.KeySettings;
+import io.tidemark.pipeline.config.RecipientSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.engine.text.Printable;
@@ -18,12 +20,16 @@ import io.tidemark.pipeline.extras.adoption.AdoptionSources;
 import io.tidemark.pipeline.extras.adoption.OfferedSettings;
 import io.tidemark.pipeline.extras.setup.WritablePlace;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.sinks.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +79,12 @@ final class Adoption {
         planned.printSettings();
         SetupSteps.line(
                 context, "plan", "add this host's key, write the configuration, and take a backup. No backup expires");
+        SetupSteps.line(
+                context,
+                "old key",
+                options.rotateKeys
+                        ? "a key that this host does not keep will not decrypt what is stored from now on"
+                        : "the lost host's key will decrypt new backups too. --rotate-keys prevents that, and so does a later `tidemark keys rotate`");
         if (answers == Answers.DRY_RUN) {
             return ExitCode.DONE;
         }
@@ -91,6 +103,7 @@ final class Adoption {
         AdoptedInstallation taken = installation(trust);
         taken.write();
         ExitCode end = steps(taken).finish(SetupSteps.Backup.ADOPTING);
+        rememberRecoveryKey(with(taken, found.opening()).configuration().keys());
         text.lacks(
                 taken,
                 new AdoptedInstallation(from, Trust.YES, Set.of()),
@@ -99,6 +112,22 @@ final class Adoption {
             SetupSteps.line(context, "then", "take the recovery key back to its safe. The recovery sheet stays valid");
         }
         return end;
+    }
+
+    /** Lets {@code check} warn for as long as the private key stays on this host. */
+    private void rememberRecoveryKey(KeySettings keys) {
+        Path privateKey = keys.recoveryKey();
+        for (RecipientSettings recipient : keys.recipients()) {
+            if (privateKey != null && recipient instanceof RecipientSettings.Recovery recovery) {
+                try {
+                    RecoveryKeyPlace.record(recovery.publicKey(), privateKey);
+                    return;
+                } catch (IOException e) {
+                    context.console()
+                            .remark("check cannot remind you of the private recovery key: " + SystemWords.of(e));
+                }
+            }
+        }
     }
 
     private AdoptedInstallation installation(Trust trust) {
@@ -223,6 +252,12 @@ final class Adoption {
                     "keyset",
                     "generation " + admission.admit()
                             + " is for this host's keys. Other nodes of the cluster need copies of them");
+        }
+        if (options.rotateKeys) {
+            SetupSteps.line(
+                    context,
+                    "keyset",
+                    "generation " + admission.rotate() + " has a new key for all that is stored from now on");
         }
     }
 }

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
+import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,6 +102,17 @@ record HostAdmission(CommandContext context) {
     int admit() {
         return new KeysOperation(context.site(), context.cluster())
                 .changeRecipients(Initialise.RecoveryKey.WAIVED)
+                .generation();
+    }
+
+    /** Adds a key that only the configured recipients get, and returns the number of its generation. */
+    int rotate() {
+        KeysOperation keys = new KeysOperation(context.site(), context.cluster());
+        RotationReport report = keys.rotate(Initialise.RecoveryKey.WAIVED);
+        // A run that finds a repository behind only brings that one up to date.
+        return (report.outcome() == RotationReport.Outcome.ROTATED
+                        ? report
+                        : keys.rotate(Initialise.RecoveryKey.WAIVED))
                 .generation();
     }
 }

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.LockProbe;
+import io.tidemark.pipeline.check.recovery.OldKeysProbe;
 import io.tidemark.pipeline.check.replication.PromotionProbe;
 import io.tidemark.pipeline.check.replication.SlotProbe;
 import io.tidemark.pipeline.check.replication.StandbyProbe;
@@ -46,7 +47,9 @@ import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
@@ -57,6 +60,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /** Checks everything that archiving, backup and restore of one cluster need. To add a probe, write a class and a line here. */
@@ -180,14 +184,15 @@ public final class CheckOperation {
         PrincipalKeys principals = site.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
         run.add(
                 "data directory",
-                new DataDirectoryProbe(
-                        cluster,
-                        server,
-                        principals,
-                        keyServices,
-                        System.getProperty("user.name", "?"),
-                        site.clock(),
-                        site.files()));
+                report -> new DataDirectoryProbe(
+                                cluster,
+                                server,
+                                principals,
+                                withThoseOfPgTde(keyServices),
+                                System.getProperty("user.name", "?"),
+                                site.clock(),
+                                site.files())
+                        .examine(report));
         Path dataDirectory = cluster.dataDirectory();
         if (dataDirectory != null) {
             run.add(
@@ -204,6 +209,18 @@ public final class CheckOperation {
                             server.map(known -> new SpaceProbe.Need(
                                     known.number("max_wal_size").orElse(0) << 20, "less than max_wal_size,")),
                             "make room now, but delete no file in pg_wal: PostgreSQL stops when this disk is full"));
+        }
+    }
+
+    /** The probe itself reports key files that cannot be read. */
+    private List<KmipService> withThoseOfPgTde(List<KmipService> configured) {
+        try {
+            return Stream.concat(
+                            configured.stream(),
+                            site.tdeKeyServers(cluster).stream().map(site::kmip))
+                    .toList();
+        } catch (TidemarkException unreadable) {
+            return configured;
         }
     }
 
@@ -234,6 +251,10 @@ public final class CheckOperation {
                             site.cpu()));
             run.add("closure", new ClosureProbe(repository));
 
+            Path directory = cluster.dataDirectory();
+            if (directory != null && cluster.tde().state() != TdeSettings.State.OFF) {
+                run.add("old keys", new OldKeysProbe(repository, directory, site.principalKeys(cluster, directory)));
+            }
             run.add("absence", new AbsenceProbe(system, repository));
             run.add("failover", new FailoverProbe(repository, site.clock()));
             run.add("lifecycle", new LifecycleProbe(repository));

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli.check;
 
-import io.tidemark.pipeline.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.sinks.StoreUnavailable;
 import java.io.IOException;
 import java.nio.file.Files;

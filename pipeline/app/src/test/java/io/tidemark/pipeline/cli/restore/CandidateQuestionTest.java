@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.cli.TestCommands;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +9,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.names.RemovedObject;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
@@ -59,7 +59,10 @@ final class CandidateQuestionTest {
     void number_choosesItsLine_andLeavesTheNextAnswer() {
         Confirmation person = typing("2\ny\n");
 
-        assertThat(new CandidateQuestion(TestCommands.output(err), person).of(candidates).xid()).isEqualTo(711);
+        assertThat(new CandidateQuestion(TestCommands.output(err), person)
+                        .of(candidates)
+                        .xid())
+                .isEqualTo(711);
         awaitDone(person.ask("restore"));
         assertThat(said.toString(StandardCharsets.UTF_8))
                 .contains(
@@ -94,8 +97,9 @@ final class CandidateQuestionTest {
 
     @Test
     void withoutATerminal_theListIsPrinted_andNothingIsChosen() {
-        assertThatThrownBy(() ->
-                        new CandidateQuestion(TestCommands.output(err), new Confirmation(err, null, Schedulers.immediate())).of(candidates))
+        assertThatThrownBy(() -> new CandidateQuestion(
+                                TestCommands.output(err), new Confirmation(err, null, Schedulers.immediate()))
+                        .of(candidates))
                 .isInstanceOf(RefusedForSafety.class);
         assertThat(said.toString(StandardCharsets.UTF_8)).contains("5000 rows").doesNotContain("which one?");
     }

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.wal;
 
-import io.tidemark.pipeline.cli.TestCommands;
-import io.tidemark.pipeline.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +8,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.names.WantedName;
-import io.tidemark.pipeline.cli.console.Console;
+import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
@@ -20,6 +18,7 @@ import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
 import io.tidemark.pipeline.inspect.find.TimeWindow;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
+import io.tidemark.pipeline.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli.wal;
 
-import io.tidemark.pipeline.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -9,6 +8,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
+import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup.online;
 
-import java.util.Queue;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -206,7 +206,7 @@ public final class OnlineReading implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-releaseExpected();
+        releaseExpected();
         release();
     }
 
@@ -281,9 +281,9 @@ releaseExpected();
 
     private synchronized Iterable<Piece> data(BaseBackupMessage.Data data) {
         if (closed) {
-return List.of();
-}
-held = expected.remove();
+            return List.of();
+        }
+        held = expected.remove();
         TarPieces into = archive;
         if (into == null) {
             try {

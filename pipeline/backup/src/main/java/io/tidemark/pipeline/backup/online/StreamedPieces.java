@@ -51,14 +51,13 @@ public final class StreamedPieces implements ServerPieces {
                 .doOnSubscribe(subscription -> BackupEvent.tellCheckpoint(parts.events(), asked.checkpoint()))
                 .doOnNext(this::told)
                 .onErrorResume(this::isFoundHereToo, e -> Flux.empty())
-.doOnDiscard(BaseBackupMessage.Data.class, data -> data.data().release())
-.doOnNext(reading::expect)
-.publishOn(parts.files(), MESSAGES_AHEAD)
+                .doOnDiscard(BaseBackupMessage.Data.class, data -> data.data().release())
+                .doOnNext(reading::expect)
+                .publishOn(parts.files(), MESSAGES_AHEAD)
                 .concatMapIterable(reading::accept, 1)
                 .concatWith(Flux.defer(reading::manifest))
                 // The thread that asks for the next piece may be one that must not block on the temporary file.
-                .subscribeOn(parts.files())
-                ;
+                .subscribeOn(parts.files());
     }
 
     private void told(BaseBackupMessage message) {

@@ -185,8 +185,10 @@ record TdeFindings(
                 .map(peril -> Finding.warning(
                         NAME,
                         "principal key \"" + use.key() + "\" of " + use.provider() + ": " + peril.words(),
-                        "ask the key server's operator to change that; to give pg_tde a new key, use its own functions and"
-                                + " a new name"));
+                        (peril == KeyRisk.COMPROMISED
+                                        ? "rotate it now, and take a backup"
+                                        : "ask the key server's operator to change that")
+                                + "; to give pg_tde a new key, use its own functions and" + " a new name"));
     }
 
     /**

@@ -102,7 +102,7 @@ public record Destruction(
 
     /** Returns whether everything stored can still be restored as usual without the key, and no server is known to use it. */
     public boolean isSafe() {
-        return backups.isEmpty() && wal.isEmpty() && servers.isEmpty();
+        return backups.isEmpty() && wal.isEmpty() && servers.isEmpty() && restores.isEmpty();
     }
 
     private static List<PrincipalKeyUse> keys(AuditedSystem system, KeyName name) {

@@ -11,8 +11,6 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
@@ -119,7 +117,8 @@ final class UnfinishedChanges {
 
     private List<KeyChange> readPartial(ObjectName object, WalSegmentName segment, Facts facts) {
         WalSegmentSize size = facts.segmentSize(object.value());
-Flux<ByteBuf> content = new StoredSegments(repository.objects(), system).partial(ObjectNames.parse(object).orElseThrow(), segment, size);
+        Flux<ByteBuf> content = new StoredSegments(repository.objects(), system)
+                .partial(ObjectNames.parse(object).orElseThrow(), segment, size);
         return read(segment, size, asked -> asked.equals(segment) ? content : Flux.empty());
     }
 

@@ -192,7 +192,7 @@ final class KeyAuditTest {
     }
 
     @Test
-    void destruction_ofAnOldKey_isSafeAndListsRestoresThatNeedIt() {
+    void destruction_ofAnOldKey_isNotSafeWhileRestoresNeedIt() {
         CaptureName before = planted.capture(SET, NODE, EARLY, SERVER_KEY, DATABASE_KEY);
         BackupLabel old = planted.backup("20261201T020000Z-0a1b2c", 2, 3, before, FileState.OPENED);
         planted.wal(
@@ -213,10 +213,10 @@ final class KeyAuditTest {
         Destruction between = Destruction.of(system, new KeyName("lab:fxbasic-server"));
         Destruction present = Destruction.of(system, new KeyName("basic-server-2"));
 
-        assertThat(first.isSafe()).isTrue();
+        assertThat(first.isSafe()).isFalse();
         assertThat(first.restores()).containsExactly(new Destruction.Restore(old, null));
         assertThat(requireNonNull(first.lastChange()).lsn()).hasToString("0/7000050");
-        assertThat(between.isSafe()).isTrue();
+        assertThat(between.isSafe()).isFalse();
         assertThat(between.restores()).singleElement().satisfies(restore -> {
             assertThat(restore.backup()).isEqualTo(old);
             assertThat(requireNonNull(restore.from()).lsn()).hasToString("0/3000050");

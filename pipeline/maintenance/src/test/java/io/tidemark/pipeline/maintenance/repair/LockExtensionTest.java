@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import org.junit.jupiter.api.Tag;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;

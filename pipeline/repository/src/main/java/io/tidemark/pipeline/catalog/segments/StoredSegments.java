@@ -200,15 +200,16 @@ public final class StoredSegments {
         return objects.names(ObjectNames.segment(system, segment).value() + ".")
                 .flatMapIterable(name -> ObjectNames.parse(name).stream().toList())
                 .filter(name -> name.kind() == CatalogName.Kind.PARTIAL || name.kind() == CatalogName.Kind.AS_FOUND)
-.map(name -> partial(name, segment, size).onErrorComplete(ObjectMissing.class));
-}
+                .map(name -> partial(name, segment, size).onErrorComplete(ObjectMissing.class));
+    }
 
-/** Emits the content of one of them. Fails with {@link ObjectMissing} if the object holds a complete segment. */
-public Flux<ByteBuf> partial(CatalogName name, WalSegmentName segment, WalSegmentSize size) {
-return Flux.defer(() -> {
-OneFlow receiver = new OneFlow(name.objectName(), size, facts -> {});
-return new WalFileReader(objects, system, size, new WalFileName.Partial(segment), receiver).readPartial(name);
-});
+    /** Emits the content of one of them. Fails with {@link ObjectMissing} if the object holds a complete segment. */
+    public Flux<ByteBuf> partial(CatalogName name, WalSegmentName segment, WalSegmentSize size) {
+        return Flux.defer(() -> {
+            OneFlow receiver = new OneFlow(name.objectName(), size, facts -> {});
+            return new WalFileReader(objects, system, size, new WalFileName.Partial(segment), receiver)
+                    .readPartial(name);
+        });
     }
 
     /** Both errors come before the first byte. */

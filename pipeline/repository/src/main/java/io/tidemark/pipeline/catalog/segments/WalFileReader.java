@@ -104,9 +104,12 @@ public record WalFileReader(
     /** Reads one of the objects of a {@code .partial} file, which pg_tde may still encrypt. */
     Flux<ByteBuf> readPartial(CatalogName name) {
         return name.original() instanceof CatalogName.AsFound
-                ? objects.names(name.objectName().value()).collectList().flatMapMany(copies -> encrypted(copies,
-                        Extent.PARTIAL,
-                        new ObjectMissing(name.objectName() + " is a complete segment", null)))
+                ? objects.names(name.objectName().value())
+                        .collectList()
+                        .flatMapMany(copies -> encrypted(
+                                copies,
+                                Extent.PARTIAL,
+                                new ObjectMissing(name.objectName() + " is a complete segment", null)))
                 : archived(name.objectName());
     }
 
@@ -182,11 +185,14 @@ public record WalFileReader(
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .filter(name -> name.original() instanceof CatalogName.AsFound)
                 .transform(inTurn(
-                        name -> objects.exactly().facts(name.objectName())
+                        name -> objects.exactly()
+                                .facts(name.objectName())
                                 .map(facts -> new SegmentForm(name, facts))
                                 .doOnError(Unreadable::isDamaged, why -> corrupt.put(name.objectName(), why))
-.onErrorResume(Unreadable::isDamaged, why -> objects.met(name.objectName()).then(Mono.empty()))
-.onErrorComplete(ObjectMissing.class),
+                                .onErrorResume(
+                                        Unreadable::isDamaged,
+                                        why -> objects.met(name.objectName()).then(Mono.empty()))
+                                .onErrorComplete(ObjectMissing.class),
                         1))
                 .filter(form -> form.extent() == extent)
                 .collectList()

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.keys.kmip;
 
 import io.tidemark.kmip.message.attribute.Attribute;
 import io.tidemark.kmip.message.attribute.Attributes;
+import io.tidemark.kmip.message.attribute.State;
 import io.tidemark.kmip.ttlv.Structure;
 import io.tidemark.kmip.ttlv.Tag;
 import io.tidemark.kmip.ttlv.TextString;
@@ -32,7 +33,8 @@ public enum KeyRisk {
     DEACTIVATES("its server deactivates it at a date that is near or past, and may not return it after that: "
             + "pg_tde does not start without it, and all older backups need it"),
     /** Found by a search for the key's name, because no attribute says it. */
-    NAMESAKES("another key has its name too, and pg_tde does not start with two: rename the other one");
+    NAMESAKES("another key has its name too, and pg_tde does not start with two: rename the other one"),
+    COMPROMISED("its server has marked it as compromised: somebody else may know it");
 
     /** Enough time to introduce a new principal key and to take backups with it. */
     private static final Duration SOON = Duration.ofDays(90);
@@ -80,6 +82,7 @@ public enum KeyRisk {
                 found.add(ROTATES);
             }
         }
+        attributes.state().filter(State.COMPROMISED::equals).ifPresent(state -> found.add(COMPROMISED));
         return found;
     }
 

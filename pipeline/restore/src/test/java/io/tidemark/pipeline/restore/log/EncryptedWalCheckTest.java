@@ -366,11 +366,11 @@ final class EncryptedWalCheckTest {
     @Test
     void partialSegment_isReadUpToItsEnd() {
         stored(TdeOrigin.Keys.KEPT);
-MadeWal wal = MadeWal.from(OUTAGE.start(Wal.SIZE), Wal.SIZE.bytes());
-wal.commit(700, Instant.EPOCH);
-byte[] written = Arrays.copyOf(wal.bytes(), (int) wal.position().distanceFrom(wal.start()));
-// The header of the first page names the cluster.
-ByteBuffer.wrap(written).order(ByteOrder.LITTLE_ENDIAN).putLong(24, Backups.SYSTEM.value());
+        MadeWal wal = MadeWal.from(OUTAGE.start(Wal.SIZE), Wal.SIZE.bytes());
+        wal.commit(700, Instant.EPOCH);
+        byte[] written = Arrays.copyOf(wal.bytes(), (int) wal.position().distanceFrom(wal.start()));
+        // The header of the first page names the cluster.
+        ByteBuffer.wrap(written).order(ByteOrder.LITTLE_ENDIAN).putLong(24, Backups.SYSTEM.value());
         bench.repository.asFound(
                 OUTAGE,
                 capture,
@@ -381,7 +381,8 @@ ByteBuffer.wrap(written).order(ByteOrder.LITTLE_ENDIAN).putLong(24, Backups.SYST
 
         byte[] read = await(segments.partials(OUTAGE, Wal.SIZE).single().flatMap(Buffers::bytes));
 
-assertThat(Arrays.mismatch(read, Arrays.copyOf(written, Wal.SIZE.bytes()))).isNegative();
+        assertThat(Arrays.mismatch(read, Arrays.copyOf(written, Wal.SIZE.bytes())))
+                .isNegative();
     }
 
     private KeySources sources() {

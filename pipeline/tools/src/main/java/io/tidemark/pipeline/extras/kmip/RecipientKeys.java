@@ -76,6 +76,11 @@ public record RecipientKeys(KmipService service, Entry key, String command) {
         }
     }
 
+    /** Returns whether pg_tde would find the key by this name. */
+    public boolean hasName(String name) {
+        return key.names().isEmpty() ? isNamed(service, name) : key.names().contains(Attribute.pgTdeNameAsRead(name));
+    }
+
     private boolean isNamed(KmipService at, String name) {
         return await(new KeyLookup(at).all(name)).contains(key.id());
     }
