@@ -33,7 +33,7 @@ final class TenantLeavesTest {
             live.rotate("second", "ring");
             live.archive();
 
-            assertThat(cluster.run("keys", "audit", "first").said())
+            assertThat(refusedAudit(cluster))
                     .contains("restore   backup " + before, "left over by node")
                     .doesNotContain("IN USE");
 
@@ -44,7 +44,8 @@ final class TenantLeavesTest {
             String connection = "cluster.prod.connection=" + cluster.connection(live.server);
             assertThat(cluster.run("check", "--verbose", "--set", connection).said())
                     .contains("[dropped-database]")
-                    .doesNotContain("\"first\"");
+                    .containsPattern("WARN +old keys .*\"first\"")
+                    .doesNotContainPattern("(?m)^\\S+ +pg_tde .*\"first\"");
             cluster.run(
                     "tde", "keys", live.server.dataDirectory().resolve("pg_tde").toString());
             Programs.Outcome remote = cluster.backup(
@@ -55,7 +56,7 @@ final class TenantLeavesTest {
                     "cluster.prod.node=far");
             Programs.Outcome local = cluster.backup(live.server);
             assertThat(remote.said() + local.said()).doesNotContain("TM-BAC-007", "TM-BAC-010", "first");
-            assertThat(cluster.run("keys", "audit", "first").said())
+            assertThat(refusedAudit(cluster))
                     .contains("restore   backup " + before)
                     .doesNotContain(Cluster.label(remote), Cluster.label(local));
             live.requireRestored(cluster.restore("copy"), 10);
@@ -92,5 +93,12 @@ final class TenantLeavesTest {
             assertThat(cluster.product().run("keys", "audit", "partial").said())
                     .contains("backup " + backup + ": to targets from");
         }
+    }
+
+    /** A restore of the older backup still asks for the key. */
+    private static String refusedAudit(Cluster cluster) {
+        Programs.Outcome audit = cluster.product().run("keys", "audit", "first");
+        assertThat(audit.exit()).as(audit.said()).isEqualTo(8);
+        return audit.said();
     }
 }

@@ -76,16 +76,21 @@ final class DroppedDatabaseTest {
         dropDatabase();
         cluster.archive("A");
 
-        assertThat(cluster.must("keys", "audit", KEY).said())
+        assertThat(refusedAudit())
                 .contains("restore   backup " + before, "left over by node", TENANT + "_keys")
                 .doesNotContain("IN USE");
 
         String after = backup();
 
-        assertThat(cluster.must("keys", "audit", KEY).said())
-                .contains("restore   backup " + before)
-                .doesNotContain(after);
+        assertThat(refusedAudit()).contains("restore   backup " + before).doesNotContain(after);
         assertThat(cluster.run("keys", "audit", "first").said()).contains("IN USE", before, after);
+    }
+
+    /** A restore of the older backup still asks for the key. */
+    private String refusedAudit() {
+        RecordedCluster.Ended audit = cluster.run("keys", "audit", KEY);
+        assertThat(audit.code()).as(audit.said()).isEqualTo(8);
+        return audit.said();
     }
 
     @Test

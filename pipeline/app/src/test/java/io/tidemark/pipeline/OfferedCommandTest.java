@@ -22,15 +22,17 @@ final class OfferedCommandTest {
         cluster.must("backup", "--full", "--from-directory", cluster.data.toString());
         Path pack;
         try (Stream<Path> files = Files.walk(directory)) {
-            pack = files.filter(file -> file.getParent().endsWith("pack"))
+            pack = files.filter(
+                            file -> Files.isRegularFile(file) && file.toString().contains("/pack/"))
                     .max(Path::compareTo)
                     .orElseThrow();
         }
         Files.delete(pack);
         String typed = "restore --in-place --dry-run --repository local";
 
-        String said = cluster.run(
-                        (typed + " --backup " + pack.getParent().getParent().getFileName()).split(" ", -1))
+        String said = cluster.run((typed + " --backup "
+                                + pack.getParent().getParent().getParent().getFileName())
+                        .split(" ", -1))
                 .said();
 
         assertThat(said).contains(": tidemark " + typed).containsOnlyOnce("--backup");

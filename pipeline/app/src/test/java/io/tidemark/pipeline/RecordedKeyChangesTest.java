@@ -208,7 +208,10 @@ final class RecordedKeyChangesTest {
         cluster.set("keys.provider.moved.file=" + directory.resolve("elsewhere.per"));
         cluster.set("cluster.prod.tde.providers.own=moved");
 
-        printed(restored("--dry-run"));
+        String plan = restored("--dry-run");
+        printed(plan);
+        assertThat(copy).as("the offered command is a dry run too").doesNotExist();
+        printed(plan.replace(" --dry-run", ""));
 
         assertThat(keyOf(T2 + "_keys")).isEqualTo("mine in elsewhere.per");
         assertThat(keyOf(T1 + "_keys")).isEqualTo("mine in t1.per");

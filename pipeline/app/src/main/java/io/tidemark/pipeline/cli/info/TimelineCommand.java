@@ -89,12 +89,12 @@ public final class TimelineCommand implements Verb {
             decide(context, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
             return ExitCode.DONE;
         }
+        ClusterSettings cluster = context.cluster();
         if (undo || system != null) {
             throw new UsageError(
                     "--undo and --system-identifier need --abandon",
                     "for example `tidemark timeline --abandon 2 --undo`");
         }
-        ClusterSettings cluster = context.cluster();
         List<Answer<RecoveryMap>> answers = new InfoOperation(
                         context.site(), cluster, context.configuration().repositories(chosen))
                 .maps();

@@ -368,7 +368,8 @@ final class EncryptedWalCheckTest {
         stored(TdeOrigin.Keys.KEPT);
         MadeWal wal = MadeWal.from(OUTAGE.start(Wal.SIZE), Wal.SIZE.bytes());
         wal.commit(700, Instant.EPOCH);
-        byte[] written = Arrays.copyOf(wal.bytes(), (int) wal.position().distanceFrom(wal.start()));
+        byte[] written = Arrays.copyOf(
+                wal.bytes(), (int) wal.position().plus(7).alignedDown(8).distanceFrom(wal.start()));
         // The header of the first page names the cluster.
         ByteBuffer.wrap(written).order(ByteOrder.LITTLE_ENDIAN).putLong(24, Backups.SYSTEM.value());
         bench.repository.asFound(
