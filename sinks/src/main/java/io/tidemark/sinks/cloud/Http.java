@@ -128,8 +128,13 @@ public final class Http {
                 .onErrorMap(error -> used == null ? failure(request, error) : failure(request, used, error));
     }
 
+/** Returns whether requests for this address go through the configured proxy. */
+public boolean usesProxyFor(URI address) {
+return proxy != null && proxy.serves(address);
+}
+
     private @Nullable HttpProxy proxyFor(HttpRequest request) {
-        return proxy != null && proxy.serves(request.uri()) ? proxy : null;
+        return usesProxyFor(request.uri()) ? proxy : null;
     }
 
     /** In a tunnel, Java's client sends this header only to the proxy. */

@@ -7,16 +7,17 @@ import reactor.core.publisher.FluxSink;
 
 /** Turns the counts of an operation into events. It leaves events out while the subscriber asks for none, so that they do not pile up. */
 final class ProgressEvents implements io.tidemark.pipeline.event.Progress {
-    private static final long BETWEEN_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long LEAST_STEP_BYTES = 1 << 20;
+private static final int MOST_STEPS = 1000;
 
-    private final FluxSink<? super Progress> sink;
+    private final RunningOperations.Events<? super Progress> events;
     private final AtomicLong done = new AtomicLong();
     private final AtomicBoolean isEmitting = new AtomicBoolean();
-    private volatile long due = System.nanoTime();
+    private volatile long due;
     private volatile long expected;
 
-    ProgressEvents(FluxSink<? super Progress> sink) {
-        this.sink = sink;
+    ProgressEvents(RunningOperations.Events<? super Progress> events) {
+        this.events = events;
     }
 
     @Override
@@ -26,13 +27,12 @@ final class ProgressEvents implements io.tidemark.pipeline.event.Progress {
 
     @Override
     public void advance(long bytes) {
-        done.addAndGet(bytes);
-        if (System.nanoTime() - due >= 0
-                && sink.requestedFromDownstream() > 0
+        if (done.addAndGet(bytes) >= due
+                && events.areWanted()
                 && isEmitting.compareAndSet(false, true)) {
-            due = System.nanoTime() + BETWEEN_NANOS;
             long now = done.get();
-            sink.next(new Progress(now, Math.max(now, expected)));
+due = now + Math.max(LEAST_STEP_BYTES, expected / MOST_STEPS);
+            events.next(new Progress(now, Math.max(now, expected)));
             isEmitting.set(false);
         }
     }

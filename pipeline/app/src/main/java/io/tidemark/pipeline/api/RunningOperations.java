@@ -25,15 +25,26 @@ final class RunningOperations {
         this.signals = signals;
     }
 
+/** Where an operation puts its events. */
+record Events<T>(FluxSink<T> sink) {
+void next(T event) {
+var unused = sink.next(event);
+}
+
+boolean areWanted() {
+return sink.requestedFromDownstream() > 0;
+}
+}
+
     /** @param steps may wait. They emit the events, and end the flux by their return or their exception */
-    <T> Flux<T> run(ClusterHints hints, Consumer<FluxSink<T>> steps) {
+    <T> Flux<T> run(ClusterHints hints, Consumer<Events<T>> steps) {
         return Flux.<T>create(sink -> start(sink, steps))
                 .onErrorMap(Exception.class, failure -> TidemarkFailure.of(failure, hints))
                 .publishOn(signals, 1)
                 .contextWrite(Await::ignoringLateFailures);
     }
 
-    private <T> void start(FluxSink<T> sink, Consumer<FluxSink<T>> steps) {
+    private <T> void start(FluxSink<T> sink, Consumer<Events<T>> steps) {
         Disposable.Swap work = Disposables.swap();
         // A completion would tell the subscriber that its file or its backup is stored.
         Disposable closing = () -> {
@@ -43,7 +54,7 @@ final class RunningOperations {
         var unused = sink.onCancel(work).onDispose(() -> running.remove(closing));
         if (running.add(closing) && !work.isDisposed()) {
             work.update(sequential(() -> {
-                        steps.accept(sink);
+                        steps.accept(new Events<>(sink));
                         return sink;
                     })
                     .contextWrite(Await::ignoringLateFailures)

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.api;
 
+import io.tidemark.pipeline.engine.SuppressForbidden;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.engine.Engine;
@@ -67,6 +68,7 @@ public final class TidemarkOptions {
     }
 
     /** Blocks. */
+    @SuppressForbidden("this is where the API gets its clock")
     Site site() {
         Path here = Path.of("").toAbsolutePath();
         EffectiveConfiguration read = ConfigurationReader.read(file.toString(), settings, environment, here);

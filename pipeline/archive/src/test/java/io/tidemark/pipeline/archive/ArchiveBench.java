@@ -85,7 +85,7 @@ public final class ArchiveBench implements AutoCloseable {
 
     final SealingKeyset keyset;
     private final KeysetDerivations derivations;
-    private final List<ConfiguredRepository> repositories = new ArrayList<>();
+    final List<ConfiguredRepository> repositories = new ArrayList<>();
 
     public ArchiveBench(Path data) throws IOException {
         this(data, SealingKeyset.create());

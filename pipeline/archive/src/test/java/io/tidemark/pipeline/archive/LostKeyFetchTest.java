@@ -1,5 +1,13 @@
 package io.tidemark.pipeline.archive;
 
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.sinks.ObjectName;
+import org.junit.jupiter.params.provider.EnumSource;
+import io.tidemark.sinks.ObjectMissing;
+import io.tidemark.sinks.ForwardingStore;
+import io.netty.buffer.ByteBuf;
+import reactor.core.publisher.Flux;
+import io.tidemark.sinks.ObjectStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,6 +88,24 @@ final class LostKeyFetchTest {
                                 .content(name, size))
                         .block())
                 .isEqualTo(server.plain().get(FIRST));
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = CatalogName.Kind.class, names = {"AS_FOUND", "CAPTURE"})
+    void encryptedSegmentThatIsListed_isNeverAbsent_whateverElseIsMissing(CatalogName.Kind lost) throws IOException {
+        TdeServer.takeKey(bench);
+        push(FIRST);
+        ObjectStore losing = new ForwardingStore(store) {
+            @Override
+            public Flux<ByteBuf> get(ObjectName name) {
+                return ObjectNames.parse(name).orElseThrow().kind() == lost ? Flux.error(new ObjectMissing(name + " is gone", null)) : super.get(name);
+            }
+        };
+        server.giveKey(bench);
+        bench.required("b", losing);
+        bench.repositories.remove(0);
+
+        assertThat(bench.fetch(FIRST).block()).isInstanceOf(Answer.InDoubt.class);
     }
 
     @Test

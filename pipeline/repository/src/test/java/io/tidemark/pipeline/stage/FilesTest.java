@@ -141,7 +141,7 @@ final class FilesTest {
                     .write(Flux.create(source::complete))
                     .subscribe();
             made.add(Unpooled.wrappedBuffer(new byte[8]).retain());
-            source.join().next(made.get(round));
+            var unused = source.join().next(made.get(round));
             writing.dispose();
         }
         Schedulers.fromExecutorService(threads).disposeGracefully().block();

@@ -97,7 +97,7 @@ final class SecretUrl {
                                     setting + ": no answer within " + Receiver.DEADLINE.toSeconds() + " s")),
                             site.files()));
         } catch (StoreException | IllegalArgumentException namesTheHost) {
-            throw unanswered(namesTheHost);
+            throw unanswered(namesTheHost, namesTheHost instanceof StoreException && client.usesProxyFor(url));
         }
         if (status / 100 != 2) {
             throw new StoreFailed(
@@ -108,22 +108,22 @@ final class SecretUrl {
         }
     }
 
-    private StoreFailed unanswered(RuntimeException failure) {
-        if (String.valueOf(failure.getMessage()).endsWith(HttpProxy.HINT)) {
-            return new StoreFailed(setting + ": no answer through the proxy", HttpProxy.HINT);
-        }
+    private StoreFailed unanswered(RuntimeException failure, boolean isThroughProxy) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
                 return new StoreFailed(
                         setting + ": the server's certificate is not accepted",
                         "notify.trust names the certificates of your own authority");
             }
-            if (cause instanceof UnresolvedAddressException) {
+            if (cause instanceof UnresolvedAddressException && !isThroughProxy) {
                 return new StoreFailed(
                         setting + ": the host's name is not known",
                         "is the URL right? If this host needs a proxy, set proxy.url");
             }
         }
+if (isThroughProxy) {
+return new StoreFailed(setting + ": no answer through the proxy", HttpProxy.HINT);
+}
         return new StoreFailed(
                 setting + ": no connection, or no complete answer",
                 "is the URL right, and does its server run? If this host needs a proxy, set proxy.url");

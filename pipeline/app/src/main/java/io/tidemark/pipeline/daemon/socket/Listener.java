@@ -78,7 +78,7 @@ public final class Listener {
         }
     }
 
-    /** Completes when the listener has ended as it was output, and its socket is gone. Fails if the listener could not go on. */
+    /** Completes when the listener has ended as it was told, and its socket is gone. Fails if the listener could not go on. */
     public Mono<Void> ended() {
         return ended.asMono();
     }

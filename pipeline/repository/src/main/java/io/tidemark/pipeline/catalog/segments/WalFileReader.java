@@ -137,7 +137,7 @@ public record WalFileReader(
                         count -> own + " in " + objects.store().location() + " is damaged or forged, and " + count
                                 + " different files are stored beside it")
                 .switchIfEmpty(objects.met(own).then(Mono.error(damage)))
-                .flatMapMany(copy -> from(copy, Map.of(own, damage)));
+                .flatMapMany(copy -> from(copy, Map.of(own, damage)).onErrorMap(ObjectMissing.class, this::notAbsent));
     }
 
     /** Emits a sound one of the objects with this prefix; empty if there is none. Fails if they have several contents. */
@@ -166,7 +166,7 @@ public record WalFileReader(
                                     objects,
                                     forms,
                                     corrupt::put,
-                                    (name, content) -> receiver.receive(new Form(name, content, corrupt))));
+                                    (name, content) -> receiver.receive(new Form(name, content, corrupt))).onErrorMap(ObjectMissing.class, this::notAbsent));
         });
     }
 
@@ -199,6 +199,11 @@ public record WalFileReader(
                 .filter(forms -> !forms.isEmpty())
                 .switchIfEmpty(
                         Mono.error(() -> corrupt.values().stream().findFirst().orElse(ifNone)));
+    }
+
+    /** The file was listed, so a missing object must not pass for the end of the WAL. */
+    private IntegrityFailed notAbsent(ObjectMissing why) {
+        return new IntegrityFailed(file + " is archived, but cannot be read: " + why.getMessage(), why);
     }
 
     private Flux<ByteBuf> from(ObjectName name, Map<ObjectName, Throwable> passedOver) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.engine.operation.upkeep;
 
+import java.util.Locale;
 import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -171,7 +172,7 @@ public final class PrincipalKeyNeeds {
         try {
             QueryResult standbys = await(Mono.usingWhen(
                     site.postgres().connect(site.connection(cluster), SessionMode.SQL),
-                    session -> session.query(STANDBYS.formatted(
+                    session -> session.query(String.format(Locale.ROOT, STANDBYS, 
                             ScratchServer.literal(cluster.receive().slot()))),
                     PostgresConnection::close));
             for (QueryResult.Row standby : standbys.rows()) {
