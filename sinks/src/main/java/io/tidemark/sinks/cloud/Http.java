@@ -128,10 +128,10 @@ public final class Http {
                 .onErrorMap(error -> used == null ? failure(request, error) : failure(request, used, error));
     }
 
-/** Returns whether requests for this address go through the configured proxy. */
-public boolean usesProxyFor(URI address) {
-return proxy != null && proxy.serves(address);
-}
+    /** Returns whether requests for this address go through the configured proxy. */
+    public boolean usesProxyFor(URI address) {
+        return proxy != null && proxy.serves(address);
+    }
 
     private @Nullable HttpProxy proxyFor(HttpRequest request) {
         return usesProxyFor(request.uri()) ? proxy : null;

@@ -1,14 +1,12 @@
 package io.tidemark.pipeline.api;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import reactor.core.publisher.FluxSink;
 
 /** Turns the counts of an operation into events. It leaves events out while the subscriber asks for none, so that they do not pile up. */
 final class ProgressEvents implements io.tidemark.pipeline.event.Progress {
     private static final long LEAST_STEP_BYTES = 1 << 20;
-private static final int MOST_STEPS = 1000;
+    private static final int MOST_STEPS = 1000;
 
     private final RunningOperations.Events<? super Progress> events;
     private final AtomicLong done = new AtomicLong();
@@ -27,11 +25,9 @@ private static final int MOST_STEPS = 1000;
 
     @Override
     public void advance(long bytes) {
-        if (done.addAndGet(bytes) >= due
-                && events.areWanted()
-                && isEmitting.compareAndSet(false, true)) {
+        if (done.addAndGet(bytes) >= due && events.areWanted() && isEmitting.compareAndSet(false, true)) {
             long now = done.get();
-due = now + Math.max(LEAST_STEP_BYTES, expected / MOST_STEPS);
+            due = now + Math.max(LEAST_STEP_BYTES, expected / MOST_STEPS);
             events.next(new Progress(now, Math.max(now, expected)));
             isEmitting.set(false);
         }

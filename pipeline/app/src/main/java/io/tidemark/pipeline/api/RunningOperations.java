@@ -25,16 +25,16 @@ final class RunningOperations {
         this.signals = signals;
     }
 
-/** Where an operation puts its events. */
-record Events<T>(FluxSink<T> sink) {
-void next(T event) {
-var unused = sink.next(event);
-}
+    /** Where an operation puts its events. */
+    record Events<T>(FluxSink<T> sink) {
+        void next(T event) {
+            var unused = sink.next(event);
+        }
 
-boolean areWanted() {
-return sink.requestedFromDownstream() > 0;
-}
-}
+        boolean areWanted() {
+            return sink.requestedFromDownstream() > 0;
+        }
+    }
 
     /** @param steps may wait. They emit the events, and end the flux by their return or their exception */
     <T> Flux<T> run(ClusterHints hints, Consumer<Events<T>> steps) {

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.engine.SuppressForbidden;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.SuppressForbidden;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.UsageError;
 import java.nio.file.Files;

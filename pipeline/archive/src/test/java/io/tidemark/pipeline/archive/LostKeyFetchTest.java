@@ -1,22 +1,20 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.sinks.ObjectName;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.tidemark.sinks.ObjectMissing;
-import io.tidemark.sinks.ForwardingStore;
-import io.netty.buffer.ByteBuf;
-import reactor.core.publisher.Flux;
-import io.tidemark.sinks.ObjectStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.sinks.ForwardingStore;
+import io.tidemark.sinks.ObjectMissing;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +27,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 
 /** archive-get for WAL whose principal key is lost, and for a server whose keys Tidemark cannot read. */
 @Tag("slow")
@@ -91,14 +91,18 @@ final class LostKeyFetchTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = CatalogName.Kind.class, names = {"AS_FOUND", "CAPTURE"})
+    @EnumSource(
+            value = CatalogName.Kind.class,
+            names = {"AS_FOUND", "CAPTURE"})
     void encryptedSegmentThatIsListed_isNeverAbsent_whateverElseIsMissing(CatalogName.Kind lost) throws IOException {
         TdeServer.takeKey(bench);
         push(FIRST);
         ObjectStore losing = new ForwardingStore(store) {
             @Override
             public Flux<ByteBuf> get(ObjectName name) {
-                return ObjectNames.parse(name).orElseThrow().kind() == lost ? Flux.error(new ObjectMissing(name + " is gone", null)) : super.get(name);
+                return ObjectNames.parse(name).orElseThrow().kind() == lost
+                        ? Flux.error(new ObjectMissing(name + " is gone", null))
+                        : super.get(name);
             }
         };
         server.giveKey(bench);

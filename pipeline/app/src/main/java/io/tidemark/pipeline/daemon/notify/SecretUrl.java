@@ -121,9 +121,9 @@ final class SecretUrl {
                         "is the URL right? If this host needs a proxy, set proxy.url");
             }
         }
-if (isThroughProxy) {
-return new StoreFailed(setting + ": no answer through the proxy", HttpProxy.HINT);
-}
+        if (isThroughProxy) {
+            return new StoreFailed(setting + ": no answer through the proxy", HttpProxy.HINT);
+        }
         return new StoreFailed(
                 setting + ": no connection, or no complete answer",
                 "is the URL right, and does its server run? If this host needs a proxy, set proxy.url");

@@ -166,7 +166,8 @@ public record WalFileReader(
                                     objects,
                                     forms,
                                     corrupt::put,
-                                    (name, content) -> receiver.receive(new Form(name, content, corrupt))).onErrorMap(ObjectMissing.class, this::notAbsent));
+                                    (name, content) -> receiver.receive(new Form(name, content, corrupt)))
+                            .onErrorMap(ObjectMissing.class, this::notAbsent));
         });
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.engine.operation.upkeep;
 
-import java.util.Locale;
 import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -29,6 +28,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -172,7 +172,9 @@ public final class PrincipalKeyNeeds {
         try {
             QueryResult standbys = await(Mono.usingWhen(
                     site.postgres().connect(site.connection(cluster), SessionMode.SQL),
-                    session -> session.query(String.format(Locale.ROOT, STANDBYS, 
+                    session -> session.query(String.format(
+                            Locale.ROOT,
+                            STANDBYS,
                             ScratchServer.literal(cluster.receive().slot()))),
                     PostgresConnection::close));
             for (QueryResult.Row standby : standbys.rows()) {
