@@ -33,6 +33,17 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>netty-nio-client</artifactId>
     </dependency>
+    <!-- Without these two, a program that embeds Tidemark gets them from the older Netty of the AWS SDK. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- the default chain finds it by name, for web identity and roles to assume -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
