@@ -139,7 +139,8 @@ public final class S3Connection implements AutoCloseable {
                 settings,
                 settings.prefix() + root + "/",
                 new S3Failure(settings, credentials, tools.clock(), tools.proxy()),
-                tools);
+                tools,
+                timer);
         return new S3Store(requests, new BucketRequests(client, settings.bucket(), requests), settings, tools);
     }
 

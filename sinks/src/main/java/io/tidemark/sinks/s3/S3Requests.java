@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -57,14 +58,22 @@ final class S3Requests {
     private final String root;
     private final S3Failure failure;
     private final S3Connection.Tools tools;
+    private final ScheduledExecutorService timer;
 
     /** @param root the first characters of every key */
-    S3Requests(S3AsyncClient client, S3Settings settings, String root, S3Failure failure, S3Connection.Tools tools) {
+    S3Requests(
+            S3AsyncClient client,
+            S3Settings settings,
+            String root,
+            S3Failure failure,
+            S3Connection.Tools tools,
+            ScheduledExecutorService timer) {
         this.client = client;
         this.settings = settings;
         this.root = root;
         this.failure = failure;
         this.tools = tools;
+        this.timer = timer;
     }
 
     String root() {
@@ -96,11 +105,10 @@ final class S3Requests {
             CompletableFuture<T> wanted = running.copy();
             var unused = wanted.whenComplete((answer, error) -> {
                 if (wanted.isCancelled()) {
-                    var unusedToo = tools.files()
-                            .schedule(
-                                    () -> running.completeExceptionally(new TimeoutException()),
-                                    AFTER_CANCEL.toMillis(),
-                                    TimeUnit.MILLISECONDS);
+                    var unusedToo = timer.schedule(
+                            () -> running.completeExceptionally(new TimeoutException()),
+                            AFTER_CANCEL.toMillis(),
+                            TimeUnit.MILLISECONDS);
                 }
             });
             return wanted;
