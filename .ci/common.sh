@@ -79,7 +79,8 @@ of_pom() { sed -n "s,.*<$1>\(.*\)</$1>.*,\1,p" pom.xml | head -1; }
 # It is unpacked where it was made. At another path, its class data do not fit the longer class path of WarmJava.
 make_archive() {
     installation=$scratch/tidemark-$(of_pom version)
-    deploy/bin/tidemark-class-data &&
+    # The script only reports what it could not learn, so that it never fails an installation.
+    deploy/bin/tidemark-class-data 2>"$scratch/class-data.log" && ! grep '^tidemark-class-data: no class' "$scratch/class-data.log" &&
         deploy/packages/archive "$scratch" "$(of_pom version)" "$(of_pom project.build.outputTimestamp)" &&
         rm -rf "$installation" && tar -xpzf "$scratch"/release/*.tar.gz -C "$scratch"
 }
