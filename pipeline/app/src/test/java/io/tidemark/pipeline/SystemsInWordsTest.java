@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nobody knows a system by its number, so it is shown with its version and dates. */
+@Tag("slow")
 final class SystemsInWordsTest {
     private static final String DATE = "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\dZ";
     private static final String SYSTEM = "\\d{19} \\(PostgreSQL 17, " + DATE + " to " + DATE + "\\)";

@@ -35,6 +35,7 @@ import reactor.core.publisher.Mono;
  * An optional repository that hangs costs one push its time, and not every push. Each push here behaves like a process of its
  * own.
  */
+@Tag("slow")
 final class OptionalPushesTest {
     private static final String SKIPPED = "TM-ARC-031";
     private static final String BACK = "TM-ARC-032";
@@ -132,7 +133,6 @@ final class OptionalPushesTest {
     }
 
     @Test
-    @Tag("slow")
     void anOptionalRepositoryThatHangs_isWaitedForOnce_andSkippedByTheNextSegments() {
         manner = Manner.HANGS;
         bench.deadline = Duration.ofSeconds(16);
@@ -152,7 +152,6 @@ final class OptionalPushesTest {
     }
 
     @Test
-    @Tag("slow")
     void anOptionalRepositoryOnADeadFileServer_isRemembered_andThePushSucceeds() throws IOException {
         manner = Manner.HOLDS_ITS_THREAD;
         bench.deadline = Duration.ofSeconds(16);
@@ -181,7 +180,6 @@ final class OptionalPushesTest {
     }
 
     @Test
-    @Tag("slow")
     void aRepositoryThatStaysAway_isLeftAloneForTwiceAsLong_upToABound() throws IOException {
         Duration pause = Duration.ofMinutes(1);
         for (int failures = 1; failures <= 7; failures++) {
@@ -201,7 +199,6 @@ final class OptionalPushesTest {
      * more.
      */
     @Test
-    @Tag("slow")
     void aRepositoryThatFailsAtOnce_isTriedAtEachSegment() throws IOException {
         manner = Manner.ANSWERS;
         bench.optional("gone", FaultyStore.of(far, Fault.any().fails(new StoreUnavailable("no such directory", null))));

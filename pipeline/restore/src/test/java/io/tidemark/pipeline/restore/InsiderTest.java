@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Somebody who has the sealing key writes a manifest with hostile content. Each restore must end with exit code 4, or 8 if only
  * the directory is wrong. It must write nothing outside of the data directory, and leave nothing that PostgreSQL could start.
  */
+@Tag("slow")
 final class InsiderTest {
     private static final Header STOPPED =
             Backups.header("20261127T020000Z-0a1b2c", 1, "0/3000028", "0/30000A0", "2026-11-27T02:00:00Z");
@@ -255,7 +256,6 @@ final class InsiderTest {
                 "[[null,1]",
                 "{}"
             })
-    @Tag("slow")
     void malformedLayout_isRefused(String chunks) {
         TestBackup backup = sound();
         backup.add(backup.stored("base/5/victim", 1, backup.chunk(layout(chunks))));
@@ -276,7 +276,6 @@ final class InsiderTest {
     }
 
     @Test
-    @Tag("slow")
     void line_thatIsOverlong_isRefused() {
         byte[] endless = new byte[(64 << 20) + 1];
         java.util.Arrays.fill(endless, (byte) 'x');

@@ -10,9 +10,11 @@ import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A copy carries holds, and their release, into the second repository. */
+@Tag("slow")
 final class CopiedHoldsTest {
 
     private final Estate estate = new Estate();

@@ -30,12 +30,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** What a repair removes and what it keeps. */
+@Tag("slow")
 final class RepairTest {
     private static final BackupLabel LATE = new BackupLabel("20261127T030000Z-0a0b0c");
     private static final Instant BEGUN = Instant.parse("2026-11-27T03:00:00Z");

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class RowSearchTest {
 
     private static final Instant NOON = Instant.parse("2026-11-22T12:00:00Z");
@@ -204,7 +205,6 @@ final class RowSearchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {8, 16, 24, 32, 40, 48, 64, 72, 80, 88, 96, 104})
-    @Tag("slow")
     void deleteAndCommitAtTheEndOfASegment_areFound(int room) {
         Lsn end = segment(2).start(MadeArchive.SIZE);
         while (end.distanceFrom(wal.position()) > 4000) {
