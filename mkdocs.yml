@@ -67,6 +67,7 @@ nav:
       - operate/verify.md
       - operate/daemon.md
       - operate/keys.md
+      - operate/stolen-keys.md
       - operate/kms.md
       - operate/pg_tde.md
       - operate/pg_tde-tools.md

@@ -3,7 +3,6 @@ package io.tidemark.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
@@ -21,10 +20,7 @@ import io.tidemark.pipeline.keys.GenerationMemory;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.RepositoryKeyring;
 import io.tidemark.pipeline.keys.RootExpectation;
-import io.tidemark.pipeline.keys.provider.FetchedKey;
-import io.tidemark.pipeline.keys.provider.KeyProvider;
-import io.tidemark.pipeline.keys.provider.KeyReference;
-import io.tidemark.pipeline.keys.provider.KeyState;
+import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
@@ -36,7 +32,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import reactor.core.publisher.Mono;
@@ -122,7 +117,11 @@ public final class Repositories {
         RepositoryMarker marker =
                 RepositoryMarker.parse(ByteBuffer.wrap(Files.readAllBytes(root.resolve("tidemark.json"))));
         KeysetAccess access = new KeysetAccess(
-                List.of(new FileIdentity(new Box())),
+                List.of(new FileIdentity(new FileKeyProvider(
+                        "box",
+                        cluster.directory().resolve("box.key"),
+                        Schedulers.boundedElastic(),
+                        cluster.directory().resolve("log")))),
                 RootExpectation.notConfigured(),
                 GenerationMemory.none(),
                 warning -> {});
@@ -145,22 +144,5 @@ public final class Repositories {
             throw new AssertionError("nothing came");
         }
         return value;
-    }
-
-    /** The key that {@link Cluster} writes into its key file. */
-    private static final class Box implements KeyProvider {
-        @Override
-        public String name() {
-            return "box";
-        }
-
-        @Override
-        public Mono<FetchedKey> fetch(KeyReference reference) {
-            return Mono.fromSupplier(() -> {
-                byte[] key = new byte[32];
-                Arrays.fill(key, (byte) 0x5a);
-                return new FetchedKey(SecretBytes.copyOf(key), null, null, KeyState.NOT_KEPT);
-            });
-        }
     }
 }

@@ -104,6 +104,21 @@ final class HistoryTest {
         });
     }
 
+    /** Every other history has a bucket, and with pg_tde a key server. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfLongSteps")
+    void reencryption_keepsTheHistory_andLaterBackupsBuildOnIt(long seed) throws Exception {
+        Layout drawn = Layout.drawn(Histories.random(seed));
+        brief.run(seed, seed % 2 == 0 ? drawn.withServers() : drawn.withSummaries(), history -> {
+            history.drawSteps(4);
+            Step.STREAM.run(history);
+            StolenKeys.run(history);
+            Step.RESTORE_COPY.run(history);
+            Step.BACKUP.run(history);
+            history.drawSteps(2);
+        });
+    }
+
     static LongStream seedsOfLostHosts() {
         return AskedSeeds.or("1-" + Effort.scaled(1, 50));
     }

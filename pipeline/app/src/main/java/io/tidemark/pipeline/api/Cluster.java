@@ -6,7 +6,6 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.Site;
@@ -83,8 +82,7 @@ public final class Cluster {
                     .orElseThrow(() -> new UsageError("'" + name + "' is not the name of a WAL file"));
             Answer answer = await(new WalOperations(walSite, settings)
                     .fetcher(origin, List.of())
-                    .forStandby(StandbyOptions.OF_JAVA_API)
-                    .fetch(new FetchRequest(
+                    .fetchStrictly(new FetchRequest(
                             file,
                             destination,
                             null,

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A backup that is durable, with the WAL that it needs.
+ * A finished backup. The repositories have its files, and the WAL that it needs.
  *
  * @param bytes the size of the cluster's files
- * @param storedBytes what it has added to a repository
- * @param repositories those that have it
+ * @param storedBytes the size of the packs that this backup has added
+ * @param repositories the names of the repositories that have the backup
  * @param warnings sentences for people, such as why an optional repository does not have it
  */
 public record StoredBackup(

@@ -24,6 +24,7 @@ import io.tidemark.pipeline.cli.kmip.KmipCommand;
 import io.tidemark.pipeline.cli.repository.CopyCommand;
 import io.tidemark.pipeline.cli.repository.ExpireCommand;
 import io.tidemark.pipeline.cli.repository.InitCommand;
+import io.tidemark.pipeline.cli.repository.ReencryptCommand;
 import io.tidemark.pipeline.cli.repository.RepairCommand;
 import io.tidemark.pipeline.cli.repository.VerifyCommand;
 import io.tidemark.pipeline.cli.restore.ExtractCommand;
@@ -61,7 +62,7 @@ public final class Commands {
                 List.of("backup", "restore", "extract", "promote", "patroni", "info", "timeline"));
         groups.put("Check", List.of("check", "verify", "rehearse", "notify", "report"));
         groups.put("Maintain repositories", List.of("expire", "wal", "copy", "repair"));
-        groups.put("Manage keys", List.of("keys", "kmip", "tde"));
+        groups.put("Manage keys", List.of("keys", "reencrypt", "kmip", "tde"));
         return groups;
     }
 
@@ -94,6 +95,7 @@ public final class Commands {
             case "copy" -> new CopyCommand();
             case "repair" -> new RepairCommand();
             case "keys" -> new KeysCommand();
+            case "reencrypt" -> new ReencryptCommand();
             case "kmip" -> new KmipCommand();
             case "tde" -> new TdeCommand();
             default -> null;

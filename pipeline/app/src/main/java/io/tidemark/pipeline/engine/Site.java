@@ -99,10 +99,10 @@ public final class Site {
         return other;
     }
 
-    /** Does the same for the file of a command that the daemon serves. */
-    public Site forCaller(EffectiveConfiguration configuration, EventLog otherLog) {
-        Paths ofCaller = new Paths(Path.of(configuration.file().name()), paths.workingDirectory(), paths.launcher());
-        return new Site(engine, ofCaller, () -> configuration, Occasion.SERVICE, () -> otherLog);
+    /** Does the same for another file, such as that of a command which the daemon serves. */
+    public Site forFile(EffectiveConfiguration configuration, Occasion use, EventLog otherLog) {
+        Paths ofFile = new Paths(Path.of(configuration.file().name()), paths.workingDirectory(), paths.launcher());
+        return new Site(engine, ofFile, () -> configuration, use, () -> otherLog);
     }
 
     /** Returns a site that uses these stores instead of the configured ones. */

@@ -8,19 +8,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,10 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * JSON with the recorded fields and values. See {@code src/test/resources/released/README.md}.
  */
 final class ReleasedRepositoriesTest {
-    private static final Path RELEASED = Path.of("src/test/resources/released");
-    private static final Instant WRITTEN = Instant.parse("2026-12-26T08:00:00Z");
-    private static final Instant NOW = Instant.parse("2026-12-26T12:00:00Z");
-
     /** These fields depend on the machine or on its clock, so only their types are compared. */
     private static final Set<String> VOLATILE = Set.of("seconds", "requests");
 
@@ -44,12 +32,11 @@ final class ReleasedRepositoriesTest {
     @ParameterizedTest
     @ValueSource(strings = {"d375eec", "1568e9f", "63d54a3"})
     void commands_onARepositoryOfAReleasedVersion_answerAsRecorded(String release) throws IOException {
-        install(RELEASED.resolve(release));
-        TestCommands commands = new TestCommands(directory, Clock.fixed(NOW, ZoneOffset.UTC));
+        TestCommands commands = new ReleasedRepository(directory, release).commands;
         List<String> differences = new ArrayList<>();
         List<String> answers = new ArrayList<>();
 
-        for (String line : Files.readAllLines(RELEASED.resolve(release + ".jsonl"))) {
+        for (String line : Files.readAllLines(ReleasedRepository.RELEASED.resolve(release + ".jsonl"))) {
             JsonObject recorded = JsonParser.parseString(line).getAsJsonObject();
             JsonObject answer = answer(commands, recorded);
             answers.add(answer.toString());
@@ -59,30 +46,6 @@ final class ReleasedRepositoriesTest {
         Files.write(Files.createDirectories(Path.of("target/released")).resolve(release + ".jsonl"), answers);
         assertThat(answers).hasSizeGreaterThan(20);
         assertThat(differences).isEmpty();
-    }
-
-    private void install(Path repository) throws IOException {
-        for (Path file : files(repository)) {
-            Path copy = directory.resolve("main").resolve(repository.relativize(file));
-            Files.createDirectories(copy.getParent());
-            Files.setLastModifiedTime(Files.copy(file, copy), FileTime.from(WRITTEN));
-        }
-        Files.createDirectory(directory.resolve("second"));
-        Files.setPosixFilePermissions(
-                Files.copy(RELEASED.resolve("box.key"), directory.resolve("box.key")),
-                PosixFilePermissions.fromString("rw-------"));
-        Files.writeString(directory.resolve("tidemark.yaml"), """
-                cluster:
-                  shop: { node: db2 }
-                repository:
-                  main: { directory: %1$s/main }
-                keys:
-                  memory: %1$s/memory
-                  provider:
-                    box: { file: %1$s/box.key }
-                  recipients:
-                    - { provider: box }
-                """.formatted(directory));
     }
 
     /** Runs the command of a recorded line, after removing the object that the line names. */
@@ -109,25 +72,9 @@ final class ReleasedRepositoriesTest {
                 .forEach(line -> lines.add(JsonParser.parseString(line.replace(directory.toString(), "$DIR"))));
         answer.add("json", lines);
         if (words.contains(directory.resolve("restored").toString()) && !words.contains("--dry-run")) {
-            answer.addProperty("relations", digest(directory.resolve("restored/base")));
+            answer.addProperty("relations", ReleasedRepository.digest(directory.resolve("restored/base")));
         }
         return answer;
-    }
-
-    private static String digest(Path tree) throws IOException {
-        CRC32C sum = new CRC32C();
-        List<Path> files = files(tree);
-        for (Path file : files) {
-            sum.update(tree.relativize(file).toString().getBytes(StandardCharsets.UTF_8));
-            sum.update(Files.readAllBytes(file));
-        }
-        return files.size() + "/" + Long.toHexString(sum.getValue());
-    }
-
-    private static List<Path> files(Path tree) throws IOException {
-        try (Stream<Path> all = Files.walk(tree)) {
-            return all.filter(Files::isRegularFile).sorted().toList();
-        }
     }
 
     /** New fields are allowed, and so are other words in a text for people. */

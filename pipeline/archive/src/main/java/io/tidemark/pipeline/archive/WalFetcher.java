@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -106,14 +107,22 @@ public final class WalFetcher {
 
     /** @param admission decides, when the file has been written, whether it may still be put at its destination */
     public Mono<Answer> fetch(FetchRequest request, Admission admission) {
+        return fetch(request, admission, () -> origin.isStandby() || origin.endsPromotionWith(request.file()));
+    }
+
+    /** Fetches for a caller that wants to hear of any doubt, even on the host of a standby. */
+    public Mono<Answer> fetchStrictly(FetchRequest request) {
+        return fetch(request, Admission.always(), () -> false);
+    }
+
+    private Mono<Answer> fetch(FetchRequest request, Admission admission, Supplier<Boolean> isForStandby) {
         return Mono.defer(() -> {
             server.requireNoWrapper(request.destination());
             if (isLeftOut(request)) {
                 return Mono.just(new Answer.Absent());
             }
             long until = questions.nowMillis() + settings.patience().toMillis();
-            return Mono.fromSupplier(() -> standby.caller() != StandbyOptions.Caller.JAVA_API
-                            && (origin.isStandby() || origin.endsPromotionWith(request.file())))
+            return Mono.fromSupplier(isForStandby)
                     .subscribeOn(files)
                     .flatMap(isStandby -> isStandby
                             ? sequential(() -> new StandbyCall(questions, request, standby).answer(delivery, admission))

@@ -55,6 +55,7 @@ import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.ManifestChecksums;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
+import io.tidemark.pipeline.stage.Spill;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -237,7 +238,7 @@ public final class OnlineBackup {
                 return backup.run.whileAnnounced(() -> backup.run(began));
             }
         } catch (IOException e) {
-            throw SourceFailure.ofSpill(e);
+            throw Spill.failure(e);
         } finally {
             close(session);
         }

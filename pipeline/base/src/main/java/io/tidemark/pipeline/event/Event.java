@@ -57,7 +57,7 @@ public record Event(
                 withoutHints());
     }
 
-    /** Returns the event as it was reported, for a reader who has named the configuration in another way. */
+    /** Returns the event without hints. The daemon then adds those of its caller, who may use another configuration file. */
     public Event withoutHints() {
         return general == null ? this : general;
     }

@@ -5,7 +5,10 @@ import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.HexFormat;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -23,9 +26,11 @@ public record RepositoryMarker(int format, String cluster, String repository, In
     public static final int MAX_BYTES = 4096;
 
     private static final String WHAT = "repository marker tidemark.json";
-    private static final String UUID = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+    /** The form of a uuid. */
+    public static final String CLUSTER = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+
     private static final String REPOSITORY = "[0-9a-f]{32}";
-    private static final Pattern IS_UUID = Pattern.compile(UUID);
+    private static final Pattern IS_UUID = Pattern.compile(CLUSTER);
     private static final Pattern IS_REPOSITORY = Pattern.compile(REPOSITORY);
 
     public RepositoryMarker {
@@ -34,6 +39,18 @@ public record RepositoryMarker(int format, String cluster, String repository, In
                 || !IS_REPOSITORY.matcher(repository).matches()) {
             throw new IllegalArgumentException("invalid marker: " + format + ", " + cluster + ", " + repository);
         }
+    }
+
+    public static String newUuid(SecureRandom random) {
+        long high = random.nextLong() & ~0xF000L | 0x4000L;
+        long low = random.nextLong() & 0x3FFFFFFFFFFFFFFFL | Long.MIN_VALUE;
+        return new UUID(high, low).toString();
+    }
+
+    public static String newId(SecureRandom random) {
+        byte[] id = new byte[16];
+        random.nextBytes(id);
+        return HexFormat.of().formatHex(id);
     }
 
     /** Makes the marker of a new repository. */
@@ -55,7 +72,7 @@ public record RepositoryMarker(int format, String cluster, String repository, In
                     "repository format " + format + " is not known to this version, which reads format " + FORMAT);
         }
         RepositoryMarker marker = new RepositoryMarker(
-                FORMAT, fields.text("cluster", UUID), fields.text("repository", REPOSITORY), fields.time("created"));
+                FORMAT, fields.text("cluster", CLUSTER), fields.text("repository", REPOSITORY), fields.time("created"));
         fields.requireNothingElse();
         return marker;
     }

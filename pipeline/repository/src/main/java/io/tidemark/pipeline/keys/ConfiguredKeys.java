@@ -22,6 +22,7 @@ import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
@@ -40,6 +41,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** The key providers and recipients that the configuration names, as objects. */
@@ -191,6 +193,21 @@ public final class ConfiguredKeys {
             throw new UsageError("there is no keys.provider." + name);
         }
         return source.provider();
+    }
+
+    /** Asks a provider for the state of a recipient's key. A key without a check value may not leave its server. */
+    public Mono<KeyState> stateOf(String name, KeyReference key) {
+        KeyProvider provider = provider(name);
+        if (key.check() == null
+                && key.uniqueIdentifier() != null
+                && source(name).creator() instanceof KmipKeyProvider kmip) {
+            return kmip.stateOf(key.uniqueIdentifier());
+        }
+        return provider.fetch(key).map(fetched -> {
+            try (fetched) {
+                return fetched.state();
+            }
+        });
     }
 
     /** Stores a principal key of pg_tde at a provider in {@code keys.provider}, as {@link PrincipalKeyStore#store} says. */

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.StoreException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
@@ -62,9 +63,13 @@ public final class RepositoryAccess {
      * @param store begins at the cluster's root
      */
     public Mono<Repository> open(String name, Requirement requirement, ObjectStore store) {
-        return marker(store)
-                .flatMap(marker -> RepositoryKeyring.open(keys, store, marker)
-                        .map(keyring -> repository(name, requirement, store, marker, keyring)));
+        return marker(store).flatMap(marker -> open(name, requirement, store, marker));
+    }
+
+    /** Does the same for a repository that is being filled, and gets this marker when it is complete. */
+    public Mono<Repository> open(String name, Requirement requirement, ObjectStore store, RepositoryMarker marker) {
+        return RepositoryKeyring.open(keys, store, marker)
+                .map(keyring -> repository(name, requirement, store, marker, keyring));
     }
 
     /**
@@ -97,13 +102,15 @@ public final class RepositoryAccess {
     public static Mono<RepositoryMarker> marker(ObjectStore store) {
         return SmallObject.read(store, ObjectNames.MARKER, RepositoryMarker.MAX_BYTES)
                 .map(RepositoryMarker::parse)
-                .onErrorMap(
+                .onErrorResume(
                         ObjectMissing.class,
-                        missing -> new StoreFailed(
-                                "no repository in " + store.location() + ": it has no tidemark.json",
-                                "check that the place is right and mounted. The last part of its path is the cluster's name, as the recovery"
-                                        + " sheet has it. Only if the repository is new, `tidemark init` makes it",
-                                missing))
+                        missing -> RepositoryOrigin.<RepositoryMarker>refuseUnfinished(store)
+                                .onErrorComplete(StoreException.class)
+                                .switchIfEmpty(Mono.error(() -> new StoreFailed(
+                                        "no repository in " + store.location() + ": it has no tidemark.json",
+                                        "check that the place is right and mounted. The last part of its path is the cluster's name, as the recovery"
+                                                + " sheet has it. Only if the repository is new, `tidemark init` makes it",
+                                        missing))))
                 .onErrorMap(
                         IllegalArgumentException.class,
                         refused -> new IntegrityFailed(

@@ -51,7 +51,8 @@ public final class Compress {
         return new Small(newContext(level));
     }
 
-    private static ZstdCompressCtx newContext(int level) {
+    /** Returns a context that makes frames as the format asks for them. The caller closes it. */
+    public static ZstdCompressCtx newContext(int level) {
         return new ZstdCompressCtx()
                 .setLevel(level)
                 .setChecksum(true)

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -45,6 +46,14 @@ public final class CaptureReader {
         return objects.names(system + "/tde/")
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .ofType(CatalogName.Capture.class);
+    }
+
+    /** Returns the capture that the metadata of a segment names; empty if pg_tde did not encrypt it. */
+    public static Optional<CatalogName.Capture> named(SystemIdentifier system, Facts segment) {
+        return segment.text("tdeCapture")
+                .filter(CaptureName::isValid)
+                .flatMap(capture -> segment.text("node")
+                        .map(node -> new CatalogName.Capture(system, new Node(node), new CaptureName(capture))));
     }
 
     /**

@@ -57,7 +57,7 @@ final class ServedWork implements DaemonWork {
         this.events = new RecentWarnings(daemon.events(), engine.clock());
         this.notes = new FileNotes(events);
         // The metrics are those of the daemon's own clusters, so these services do not count.
-        this.others = new OtherServices(other -> daemon.forCaller(other, notes), engine.files());
+        this.others = new OtherServices(other -> daemon.forFile(other, Occasion.SERVICE, notes), engine.files());
         this.metrics = new HostMetrics(
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
         this.looking = metrics.start(engine.files());

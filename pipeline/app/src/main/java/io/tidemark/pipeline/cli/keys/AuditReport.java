@@ -12,6 +12,7 @@ import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.Destruction;
+import io.tidemark.pipeline.inspect.keys.KeyHistory;
 import io.tidemark.pipeline.inspect.keys.KeyName;
 import io.tidemark.pipeline.inspect.keys.LoggedChange;
 import io.tidemark.pipeline.json.Json;
@@ -28,7 +29,8 @@ public record AuditReport(
         String repository,
         String location,
         @Json.Inline @Nullable Failed failed,
-        List<OfSystem> systems) {
+        List<OfSystem> systems,
+        @Json.IfPresent @Nullable KeyHistory history) {
     record Failed(@Message String error, int exitCode) {}
 
     static AuditReport of(AuditedRepository audited, @Nullable KeyName name) {
@@ -41,7 +43,8 @@ public record AuditReport(
                         : new Failed(
                                 String.valueOf(failure.getMessage()),
                                 ExitCode.of(failure).number()),
-                all(audited.systems(), system -> OfSystem.of(system, name)));
+                all(audited.systems(), system -> OfSystem.of(system, name)),
+                audited.history());
     }
 
     record OfSystem(

@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "audit",
         description =
-                "Shows which of pg_tde's principal keys the backups and the WAL in the repositories depend on. With a key, it"
-                        + " shows what could not be restored as usual without it, in all configured clusters: exit code 0 if nothing"
-                        + " here needs the key, 8 if something does. No key server is asked, and nothing is changed.",
+                "Shows which keys protect which backups and WAL, when each was made and replaced, and its state at its key server."
+                        + " With a principal key of pg_tde, it shows what could not be restored as usual without it, in all configured"
+                        + " clusters: exit code 0 if nothing here needs the key, 8 if something does. Nothing is changed.",
         footer = {
             "tidemark keys audit",
             "tidemark keys audit kms_provider:tde-2025 && echo may go",
@@ -53,7 +53,9 @@ final class KeysAuditCommand implements Verb {
                 "keys audit", context.console(), context.clock(), context.site().cpu());
         List<AuditedRepository> looks = progress.shownDuring(() -> clusters.stream()
                 .flatMap(cluster -> context.configuration().repositories(chosen).stream()
-                        .map(repository -> new KeysOperation(context.site(), cluster).audit(repository, progress)))
+                        .map(repository -> said == null
+                                ? new KeysOperation(context.site(), cluster).auditWithHistory(repository, progress)
+                                : new KeysOperation(context.site(), cluster).audit(repository, progress)))
                 .toList());
         KeyName name = said == null ? null : said.lookedForIn(systems(looks));
         if (json) {

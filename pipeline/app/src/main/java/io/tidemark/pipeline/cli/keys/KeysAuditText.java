@@ -60,6 +60,9 @@ public final class KeysAuditText {
                 }
                 system.doubts().forEach(doubt -> lines.add("    NOT KNOWN " + Printable.of(doubt)));
             }
+            if (look.history() != null) {
+                lines.addAll(KeyHistoryText.lines(look.history()));
+            }
             lines.subList(first, lines.size()).replaceAll(look.hints()::in);
         }
         if (name != null) {
@@ -105,7 +108,8 @@ public final class KeysAuditText {
         system.wal().forEach(stretch -> lines.add("    WAL       " + text(stretch)));
         system.changes().stream()
                 .limit(SHOWN)
-                .forEach(change -> lines.add("    change    " + text(change) + ", timeline " + change.timeline()));
+                .forEach(change -> lines.add("    change    " + text(change) + ", timeline " + change.timeline()
+                        + ", archived " + KeyHistoryText.time(change.archived())));
         if (system.changes().size() > SHOWN) {
             lines.add("    change    " + (system.changes().size() - SHOWN) + " more; --json lists them");
         }

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.cli.keys;
 
-import io.tidemark.crypto.keyset.FileRecipient;
-import io.tidemark.crypto.keyset.ProviderKey;
-import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.text.UtcTime;
@@ -14,6 +11,7 @@ import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.keys.RecipientKey;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -191,21 +189,7 @@ public final class RecoverySheet {
     }
 
     public static String describe(Recipient recipient) {
-        return switch (recipient.kind()) {
-            case FILE ->
-                "key file \"" + Printable.of(recipient.name()) + "\", check value "
-                        + ((FileRecipient) recipient).check();
-            case RECOVERY -> "recovery key " + ((RecoveryRecipient) recipient).id();
-            case KMIP, VAULT -> describe((ProviderRecipient) recipient);
-        };
-    }
-
-    private static String describe(ProviderRecipient recipient) {
-        ProviderKey key = recipient.key();
-        return recipient.kind().word() + " key \"" + Printable.of(key.name()) + "\""
-                + (key.id() == null ? "" : " (" + Printable.of(key.id()) + ")") + " of provider \""
-                + Printable.of(key.provider()) + "\""
-                + (key.check() == null ? "" : ", check value " + key.check());
+        return Printable.of(RecipientKey.of(recipient).described());
     }
 
     public static Record json(InitReport report) {

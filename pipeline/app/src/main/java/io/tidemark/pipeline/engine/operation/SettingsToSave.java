@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Chooses the settings that a backup saves: those of its cluster and those that all clusters share, without secrets. */
-final class SettingsToSave {
+public final class SettingsToSave {
     /** The metadata of a manifest may have 1 MiB, and JSON may need six bytes for a character. */
     static final int MOST_CHARACTERS = 32 << 10;
 
@@ -33,7 +33,7 @@ final class SettingsToSave {
     private SettingsToSave() {}
 
     /** Returns the settings of the service, whose options last as long as it runs. Blocks. */
-    static SavedSettings ofService(Site site, String cluster) {
+    public static SavedSettings ofService(Site site, String cluster) {
         return of(site.effective(), cluster, site.keys().publicRecoveryKeys());
     }
 

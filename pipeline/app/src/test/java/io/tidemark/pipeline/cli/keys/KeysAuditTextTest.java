@@ -96,7 +96,13 @@ final class KeysAuditTextTest {
     @Test
     void code_ifARepositoryCannotBeRead_isNeverThatOfASafeKey() {
         AuditedRepository away = new AuditedRepository(
-                settings(), "/away", ClusterHints.NONE, Production.NONE, List.of(), new StoreFailed("it is away"));
+                settings(),
+                "/away",
+                ClusterHints.NONE,
+                Production.NONE,
+                List.of(),
+                new StoreFailed("it is away"),
+                null);
 
         assertThat(KeysAuditCommand.code(List.of(away), new KeyName("any"))).isEqualTo(ExitCode.STORE);
         assertThat(new KeysAuditText(List.of(away), new KeyName("any")).lines())
@@ -116,7 +122,7 @@ final class KeysAuditTextTest {
 
     private static AuditedRepository look(PlantedRepository planted) {
         return new AuditedRepository(
-                settings(), "/backup/tidemark/prod", ClusterHints.NONE, Production.NONE, planted.audit(), null);
+                settings(), "/backup/tidemark/prod", ClusterHints.NONE, Production.NONE, planted.audit(), null, null);
     }
 
     private static RepositorySettings settings() {

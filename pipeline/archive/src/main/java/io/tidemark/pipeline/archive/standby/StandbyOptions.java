@@ -17,15 +17,11 @@ public record StandbyOptions(
         @Nullable TimeMarks marks) {
     public static final StandbyOptions NONE =
             new StandbyOptions(Caller.PERSON, WithoutArchive.WAIT, Mono.empty(), null);
-    public static final StandbyOptions OF_JAVA_API =
-            new StandbyOptions(Caller.JAVA_API, WithoutArchive.WAIT, Mono.empty(), null);
 
     /** The program that has called archive-get. */
     public enum Caller {
         /** A person or another program, such as pg_rewind. The answer ends no recovery. */
         PERSON,
-        /** It gets doubt as a failure. */
-        JAVA_API,
         SERVER,
         /** The server has put zeros for {@code %r}: its replay has not begun, or has ended. */
         SERVER_OUTSIDE_REPLAY

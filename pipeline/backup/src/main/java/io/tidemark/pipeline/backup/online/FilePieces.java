@@ -29,6 +29,7 @@ import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.BaseBackupMessage;
 import io.tidemark.pipeline.postgres.BaseBackupMessage.TablespaceEntry;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.stage.Spill;
 import io.tidemark.sinks.FirstFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -321,7 +322,7 @@ public final class FilePieces implements ServerPieces {
                 text.file(file.path(), file.stat().modified(), (Evidence.Sized) content);
             }
         } catch (IOException e) {
-            throw SourceFailure.ofSpill(e);
+            throw Spill.failure(e);
         }
     }
 

@@ -10,7 +10,6 @@ import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceLink;
 import io.tidemark.pipeline.backup.piece.TornPages;
-import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.wal.WalArrival;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.LinkTarget;
@@ -19,6 +18,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.BaseBackupMessage;
 import io.tidemark.pipeline.postgres.BaseBackupMessage.TablespaceEntry;
+import io.tidemark.pipeline.stage.Spill;
 import io.tidemark.pipeline.stage.tar.TarEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -121,7 +121,7 @@ public final class OnlineReading implements AutoCloseable {
                 }
                 manifest.next(server.shape(), clock.instant(), slots).ifPresentOrElse(sink::next, sink::complete);
             } catch (IOException e) {
-                sink.error(SourceFailure.ofSpill(e));
+                sink.error(Spill.failure(e));
             }
             return Boolean.TRUE;
         });
@@ -289,7 +289,7 @@ public final class OnlineReading implements AutoCloseable {
             try {
                 manifest.add(data.data().nioBuffer());
             } catch (IOException e) {
-                throw SourceFailure.ofSpill(e);
+                throw Spill.failure(e);
             } finally {
                 release();
             }

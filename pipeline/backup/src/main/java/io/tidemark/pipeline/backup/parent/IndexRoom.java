@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.backup.request.SourceFailure;
+import io.tidemark.pipeline.stage.Spill;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,7 +26,7 @@ public record IndexRoom(long heapBytes, Path directory, Scheduler files) {
         try {
             return bytes <= heapBytes ? ByteBuffer.allocate(bytes) : mapped(bytes);
         } catch (IOException e) {
-            throw SourceFailure.ofSpill(e);
+            throw Spill.failure(e);
         }
     }
 

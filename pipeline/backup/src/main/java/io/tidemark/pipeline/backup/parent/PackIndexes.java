@@ -3,26 +3,13 @@ package io.tidemark.pipeline.backup.parent;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
-import com.github.luben.zstd.ZstdInputStream;
-import io.tidemark.crypto.seal.SealGeometry;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
-import io.tidemark.pipeline.catalog.manifest.PackIndexLine;
+import io.tidemark.pipeline.catalog.pack.PackIndex;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.stage.Buffers;
-import io.tidemark.sinks.ByteRange;
-import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
-import java.io.BufferedReader;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,30 +59,9 @@ final class PackIndexes {
     }
 
     private Flux<Found> lines(Pack pack) {
-        ObjectName name = ObjectNames.pack(system, pack.label(), pack.number());
-        long length = SealGeometry.plainLength(pack.objectLength());
-        return objects.facts(name)
-                .map(facts -> facts.whole("index").orElse(length))
-                .flatMap(offset -> Buffers.bytes(
-                        objects.content(name, ByteRange.of(offset, length - offset), pack.objectLength())))
-                .flatMapIterable(end -> lines(pack, end));
-    }
-
-    private static List<Found> lines(Pack pack, byte[] end) {
-        try (BufferedReader lines = new BufferedReader(
-                new InputStreamReader(new ZstdInputStream(new ByteArrayInputStream(end)), StandardCharsets.UTF_8))) {
-            return lines.lines()
-                    .map(line -> PackIndexLine.read(line.getBytes(StandardCharsets.UTF_8)))
-                    .map(line -> new Found(
-                            FileIndex.hash(line.path()),
-                            line.what() instanceof PackIndexLine.Part.FileLayout
-                                    ? new ChunkReference(
-                                            pack.number(), line.offset(), line.storedLength(), line.length())
-                                    : null))
-                    .toList();
-        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            throw new IntegrityFailed("the index of pack " + pack.label() + "/" + pack.number() + ": " + e, e);
-        }
+        return PackIndex.read(objects, system, pack)
+                .flatMapIterable(PackIndex::lines)
+                .map(line -> new Found(FileIndex.hash(line.path()), line.isLayout() ? line.in(pack.number()) : null));
     }
 
     static boolean isExpected(Throwable error) {

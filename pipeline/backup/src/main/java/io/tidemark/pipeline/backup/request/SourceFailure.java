@@ -2,7 +2,6 @@ package io.tidemark.pipeline.backup.request;
 
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
@@ -27,13 +26,5 @@ public final class SourceFailure {
             return new RefusedForSafety(file + " vanished while it was read: the directory is not stopped", e);
         }
         return new IntegrityFailed("reading " + file + " failed: " + e.getMessage(), e);
-    }
-
-    /** For errors of the temporary files, such as that in which the manifest is sorted. */
-    public static TidemarkException ofSpill(IOException e) {
-        return new StoreFailed(
-                "the temporary file for sorting or indexing the files failed: " + e.getMessage(),
-                "set TMPDIR to a directory with room for about 1000 bytes a file of the cluster",
-                e);
     }
 }

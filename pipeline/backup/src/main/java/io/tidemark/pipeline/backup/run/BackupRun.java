@@ -13,11 +13,9 @@ import io.tidemark.pipeline.backup.pack.ChunkWork;
 import io.tidemark.pipeline.backup.pack.EarlierLost;
 import io.tidemark.pipeline.backup.pack.EncryptionDetector;
 import io.tidemark.pipeline.backup.pack.EntrySort;
-import io.tidemark.pipeline.backup.pack.ManifestBuilder;
 import io.tidemark.pipeline.backup.pack.NewPack;
 import io.tidemark.pipeline.backup.pack.Packing;
 import io.tidemark.pipeline.backup.pack.SortedEntry;
-import io.tidemark.pipeline.backup.pack.Spill;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.parent.KnownFile;
@@ -30,7 +28,6 @@ import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupSettings;
-import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.tde.PlainTables;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
@@ -40,6 +37,7 @@ import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.manifest.ManifestBuilder;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -50,6 +48,8 @@ import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.stage.Spill;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -230,7 +230,7 @@ public final class BackupRun implements AutoCloseable {
             FinalCheck check, List<String> warnings, BackupResult.@Nullable Reading reading, Instant began) {
         return Mono.fromCallable(() -> manifest(check))
                 .subscribeOn(parts.files())
-                .onErrorMap(IOException.class, SourceFailure::ofSpill)
+                .onErrorMap(IOException.class, Spill::failure)
                 .flatMap(made -> targets.put(
                                 ObjectNames.manifest(system, label),
                                 made.body(parts.files()),
@@ -350,7 +350,7 @@ public final class BackupRun implements AutoCloseable {
         try {
             return packing.accept(piece);
         } catch (IOException e) {
-            throw SourceFailure.ofSpill(e);
+            throw Spill.failure(e);
         }
     }
 
@@ -371,11 +371,7 @@ public final class BackupRun implements AutoCloseable {
 
     /** Merges all entries into a manifest, each compared once more with its source on the way. */
     private ManifestBuilder.Made manifest(FinalCheck check) throws IOException {
-        try (ZstdCompressCtx zstd = new ZstdCompressCtx()) {
-            zstd.setLevel(settings.level())
-                    .setChecksum(true)
-                    .setContentSize(true)
-                    .setDictID(false);
+        try (ZstdCompressCtx zstd = Compress.newContext(settings.level())) {
             ManifestBuilder builder = new ManifestBuilder(spill, zstd);
             Header header = check.header().on(earlier.parent());
             builder.line(header);

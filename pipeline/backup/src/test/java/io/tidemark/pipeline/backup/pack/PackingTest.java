@@ -16,6 +16,7 @@ import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.Spill;
 import io.tidemark.pipeline.stage.tar.TarEntry;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param production knows the version and the dates of each system
  * @param systems empty if the repository could not be read
  * @param failure why it could not be read; otherwise null
+ * @param history null unless it was asked for
  */
 public record AuditedRepository(
         RepositorySettings repository,
@@ -20,4 +21,5 @@ public record AuditedRepository(
         ClusterHints hints,
         Production production,
         List<AuditedSystem> systems,
-        @Nullable Throwable failure) {}
+        @Nullable Throwable failure,
+        @Nullable KeyHistory history) {}

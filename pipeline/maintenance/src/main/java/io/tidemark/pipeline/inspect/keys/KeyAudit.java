@@ -2,12 +2,16 @@ package io.tidemark.pipeline.inspect.keys;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.sequential;
+import static java.util.Objects.requireNonNull;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.text.UtcTime;
@@ -15,11 +19,19 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.keys.GenerationRecord;
+import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -44,6 +56,11 @@ public final class KeyAudit {
     /** One run adds at most so many captures to the index, so that it ends in time. */
     private static final int MOST_INDEXED = 500;
 
+    private static final int MOST_NOT_KNOWN = 20;
+
+    /** The WAL that {@link #of} has read, by the capture with which it was archived. */
+    private final Map<CatalogName.Capture, ProtectedData> archived = new ConcurrentHashMap<>();
+
     /**
      * Audits all manifests, and the facts of all WAL. For a system without captures, it reads only names, because such a system
      * has no keys of pg_tde.
@@ -52,7 +69,7 @@ public final class KeyAudit {
      */
     public List<AuditedSystem> of(Repository repository, Progress progress) {
         return systems(repository)
-                .map(audit -> audit.hasCaptures() ? audit.whole(progress) : audit.namesOfWal())
+                .map(audit -> audit.hasCaptures() ? audit.whole(progress, this::note) : audit.namesOfWal())
                 .toList();
     }
 
@@ -72,6 +89,31 @@ public final class KeyAudit {
             }
         }
         return all;
+    }
+
+    private void note(ObjectName object, Facts facts) {
+        SystemIdentifier system = Systems.system(object).orElseThrow();
+        WalSegmentName segment = requireNonNull(ObjectNames.walSegment(object));
+        CaptureReader.named(system, facts)
+                .ifPresent(capture -> archived.computeIfAbsent(capture, any -> new ProtectedData())
+                        .add(new KeyHistory.Wal(system, segment, segment, 1)));
+    }
+
+    /** @param systems what {@link #of} has returned for this repository */
+    public KeyHistory history(
+            Repository repository, List<AuditedSystem> systems, KeysetAccess access, KeyStates states) {
+        Queue<String> notKnown = new ArrayBlockingQueue<>(MOST_NOT_KNOWN);
+        Consumer<String> noting = line -> {
+            var unused = notKnown.offer(line);
+        };
+        KeysetHistory keyset = new KeysetHistory(repository, GenerationRecord.all(repository, access, noting), noting);
+        return new KeyHistory(
+                keyset.encryptionKeys(),
+                keyset.recipients(states),
+                systems.stream()
+                        .flatMap(system -> new PrincipalKeyHistory(repository, system).read(archived, states).stream())
+                        .toList(),
+                List.copyOf(notKnown));
     }
 
     /** Adds new captures to the index from which {@link #brief} answers. Fails with the store's errors. */

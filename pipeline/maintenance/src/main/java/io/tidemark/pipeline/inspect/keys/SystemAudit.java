@@ -16,6 +16,7 @@ import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
 import io.tidemark.pipeline.inspect.keys.ManifestKeys.Depth;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -51,6 +53,7 @@ final class SystemAudit {
     private final List<Backup> backups = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
     private final UnfinishedChanges unfinished;
+    private BiConsumer<ObjectName, Facts> eachSegment = (name, facts) -> {};
     private long moreDoubts;
 
     SystemAudit(Repository repository, SystemIdentifier system, Captured captured) {
@@ -70,7 +73,8 @@ final class SystemAudit {
      *
      * @param progress counts stored bytes of WAL
      */
-    AuditedSystem whole(Progress progress) {
+    AuditedSystem whole(Progress progress, BiConsumer<ObjectName, Facts> eachSegment) {
+        this.eachSegment = eachSegment;
         progress.expect(await(segments().map(StoredObject::sizeBytes).reduce(0L, Long::sum)));
         readManifests();
         unfinished.readStreamed();
@@ -144,7 +148,7 @@ final class SystemAudit {
         WalStretches stretches = new WalStretches();
         List<LoggedChange> changes = new ArrayList<>();
         Map<ObjectName, WalSegmentName> partials = new LinkedHashMap<>();
-        awaitEach(new WalReading(repository, captured, extent, progress).findings(segments), finding -> {
+        awaitEach(new WalReading(repository, captured, extent, progress, eachSegment).findings(segments), finding -> {
             if (finding.isInStretch()) {
                 stretches.add(finding);
             }

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
@@ -36,6 +37,7 @@ final class WalReading {
     private final Captured captured;
     private final Extent extent;
     private final Progress progress;
+    private final BiConsumer<ObjectName, Facts> eachSegment;
 
     /** The objects whose facts are read. */
     enum Extent {
@@ -45,7 +47,13 @@ final class WalReading {
         ALL
     }
 
-    WalReading(Repository repository, Captured captured, Extent extent, Progress progress) {
+    WalReading(
+            Repository repository,
+            Captured captured,
+            Extent extent,
+            Progress progress,
+            BiConsumer<ObjectName, Facts> eachSegment) {
+        this.eachSegment = eachSegment;
         this.repository = repository;
         this.captured = captured;
         this.extent = extent;
@@ -86,6 +94,7 @@ final class WalReading {
         return repository
                 .objects()
                 .facts(object.name())
+                .doOnNext(facts -> eachSegment.accept(object.name(), facts))
                 .flatMap(finding)
                 .onErrorResume(
                         KeyAudit::isDamage,

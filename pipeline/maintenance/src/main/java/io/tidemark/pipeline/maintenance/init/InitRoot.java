@@ -11,6 +11,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.keys.GenerationStore;
 import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.keys.RepositoryOrigin;
 import io.tidemark.pipeline.maintenance.init.InitReport.Outcome;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Instant;
@@ -45,7 +46,9 @@ record InitRoot(
     }
 
     static InitRoot look(InitTarget target, ObjectStore store) {
-        Mono<RepositoryMarker> marker = store.stat(ObjectNames.MARKER).flatMap(there -> RepositoryAccess.marker(store));
+        Mono<RepositoryMarker> marker = store.stat(ObjectNames.MARKER)
+                .flatMap(there -> RepositoryAccess.marker(store))
+                .switchIfEmpty(RepositoryOrigin.refuseUnfinished(store));
         var found = await(Mono.zip(marker.singleOptional(), claim(store).singleOptional(), contents(store)));
         return new InitRoot(
                 target, store, found.getT1().orElse(null), found.getT2().orElse(null), found.getT3());

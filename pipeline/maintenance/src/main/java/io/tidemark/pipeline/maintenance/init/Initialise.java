@@ -26,9 +26,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.UUID;
 import reactor.core.publisher.Mono;
 
 /**
@@ -157,7 +155,7 @@ public final class Initialise {
     }
 
     private InitSource create(List<InitRoot> roots, RecoveryKey recoveryKey) {
-        requireRecipients(recoveryKey);
+        requireRecipients(maker, recoveryKey);
         for (InitRoot root : roots) {
             root.requireEmpty();
         }
@@ -168,7 +166,7 @@ public final class Initialise {
                     "is the right directory configured, and mounted? for a new cluster, remove that line: it gets a new root");
         }
         InitRoot first = roots.get(0);
-        String uuid = uuid(random);
+        String uuid = RepositoryMarker.newUuid(random);
         try (SealingKeyset keyset = SealingKeyset.create()) {
             awaitDone(GenerationStore.put(
                     first.store(), 1, maker.make(keyset, uuid, 1).toJson()));
@@ -177,7 +175,8 @@ public final class Initialise {
         return open(first.lookAgain());
     }
 
-    private void requireRecipients(RecoveryKey recoveryKey) {
+    /** Refuses recipients that are not enough for a new keyset. */
+    public static void requireRecipients(GenerationMaker maker, RecoveryKey recoveryKey) {
         if (maker.recipients().stream().noneMatch(choice -> choice.use() == RecipientChoice.Use.DAILY)) {
             throw new UsageError(
                     "keys.recipients names no key provider: nobody could archive",
@@ -204,7 +203,9 @@ public final class Initialise {
         RepositoryMarker marker = root.marker();
         if (marker == null) {
             RepositoryMarker ours = RepositoryMarker.of(
-                    source.uuid(), repositoryId(random), clock.instant().truncatedTo(ChronoUnit.MICROS));
+                    source.uuid(),
+                    RepositoryMarker.newId(random),
+                    clock.instant().truncatedTo(ChronoUnit.MICROS));
             awaitDone(GenerationStore.put(root.store(), ObjectNames.MARKER, ours.toJson(), RepositoryMarker.MAX_BYTES));
             marker = root.lookAgain().assumedMarker();
         }
@@ -212,18 +213,6 @@ public final class Initialise {
             admission.admit(opened);
         }
         return new Made(name, root.store().location(), marker.repository(), root.outcome(copied));
-    }
-
-    private static String uuid(SecureRandom random) {
-        long high = random.nextLong() & ~0xF000L | 0x4000L;
-        long low = random.nextLong() & 0x3FFFFFFFFFFFFFFFL | Long.MIN_VALUE;
-        return new UUID(high, low).toString();
-    }
-
-    private static String repositoryId(SecureRandom random) {
-        byte[] id = new byte[16];
-        random.nextBytes(id);
-        return HexFormat.of().formatHex(id);
     }
 
     /** The repository that provides the keyset for the others, with the opened keyset. */

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.keys.OpenedKeyset;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Deletes old generations of the keyset, once every repository has the current one, byte for byte. After that, a key that can
@@ -63,10 +64,15 @@ public final class KeysetPruning {
         return new Pruned(first.number(), deletions);
     }
 
-    /** Deletes what {@link #plan} returns. Generations that are gone already are no error. */
-    public Pruned run(List<KeyRoot> roots) {
+    /**
+     * Deletes what {@link #plan} returns. Generations that are gone already are no error.
+     *
+     * @param before gets each repository with the generation that is kept, before anything of it is deleted
+     */
+    public Pruned run(List<KeyRoot> roots, ObjIntConsumer<KeyRoot> before) {
         Pruned plan = plan(roots);
         for (KeyRoot root : roots) {
+            before.accept(root, plan.kept());
             plan.deletions().stream()
                     .filter(deletion -> deletion.repository().equals(root.name()))
                     .forEach(deletion -> awaitDone(root.store().delete(ObjectNames.generation(deletion.generation()))));

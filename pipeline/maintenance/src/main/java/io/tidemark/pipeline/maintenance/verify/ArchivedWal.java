@@ -9,9 +9,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.layout.CaptureName;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.Facts;
@@ -23,6 +21,7 @@ import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectName;
 import java.time.Clock;
@@ -173,14 +172,7 @@ final class ArchivedWal {
     }
 
     void uses(Facts facts) {
-        captureOf(facts).ifPresent(captures::add);
-    }
-
-    private Optional<CatalogName.Capture> captureOf(Facts segment) {
-        return segment.text("tdeCapture")
-                .filter(CaptureName::isValid)
-                .flatMap(capture -> segment.text("node")
-                        .map(node -> new CatalogName.Capture(system, new Node(node), new CaptureName(capture))));
+        CaptureReader.named(system, facts).ifPresent(captures::add);
     }
 
     /** Returns the captures of pg_tde's key files that the segments read so far name. */
@@ -197,7 +189,7 @@ final class ArchivedWal {
                 Flux.fromStream(() -> needed.names(size))
                         .transform(sideBySideInOrder(
                                 segment -> stored.find(segment)
-                                        .filter(form -> captureOf(form.facts())
+                                        .filter(form -> CaptureReader.named(system, form.facts())
                                                 .filter(files::equals)
                                                 .isPresent())
                                         .map(form -> segment)

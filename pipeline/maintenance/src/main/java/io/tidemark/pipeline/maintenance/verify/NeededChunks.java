@@ -55,7 +55,7 @@ import reactor.util.retry.Retry;
  * What some backups need of each pack: which chunks, and which digests their pages must have. It reads each manifest, and then each
  * layout once, however many backups share it. Memory grows with the number of packs; all else goes into a {@link NoteFile}.
  */
-final class NeededChunks implements AutoCloseable {
+public final class NeededChunks implements AutoCloseable {
     private static final int BUFFER_BYTES = 8 << 20;
     private static final int NOTE_BYTES = 40;
     private static final int NOTES_IN_BLOCK = 1024;
@@ -129,6 +129,33 @@ final class NeededChunks implements AutoCloseable {
         this.system = system;
         this.cpu = cpu;
         this.notes = new NoteFile(spill, BUFFER_BYTES);
+    }
+
+    /** Reads what one backup needs. The caller closes the result. */
+    public static NeededChunks of(SealedObjects objects, SystemIdentifier system, BackupLabel backup, Path spill) {
+        NeededChunks needs = new NeededChunks(objects, system, spill, VerifyRequest.Digests.ALL, objects.cpu());
+        try {
+            needs.add(backup);
+            needs.readLayouts();
+            for (Needed needed : needs.packs()) {
+                if (needed.layoutFailure != null) {
+                    throw needed.layoutFailure;
+                }
+            }
+            return needs;
+        } catch (RuntimeException | Error failure) {
+            needs.close();
+            throw failure;
+        }
+    }
+
+    /** Returns the offsets of the needed chunks and layouts in a pack. */
+    public Set<Long> offsets(Pack pack) {
+        Needed needed = requireNonNull(packs.get(pack));
+        Set<Long> offsets = new HashSet<>();
+        claims(needed).keySet().forEach(claim -> offsets.add(claim.chunk().offset()));
+        notes.read(needed.layouts, note -> offsets.add(note.getLong()));
+        return offsets;
     }
 
     /** Reads a manifest. If that fails in the middle, what it has said so far is still verified. */

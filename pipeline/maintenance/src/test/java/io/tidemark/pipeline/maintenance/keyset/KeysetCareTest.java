@@ -249,7 +249,7 @@ class KeysetCareTest {
     void prune_allHaveTheNewest_deletesTheOlderOnesAndTheKeysetStaysWhole() {
         rotate(first, second);
 
-        new KeysetPruning(access).run(roots(first, second));
+        new KeysetPruning(access).run(roots(first, second), (root, kept) -> {});
 
         assertThat(first.names()).doesNotContain("keys/00000001.json").contains("keys/00000002.json");
         assertThat(second.names()).doesNotContain("keys/00000001.json");
@@ -260,7 +260,7 @@ class KeysetCareTest {
     void prune_oneRepositoryBehind_isRefused() {
         rotate(first, FaultyStore.of(second, Fault.put().fails(DOWN)));
 
-        assertThatThrownBy(() -> new KeysetPruning(access).run(roots(first, second)))
+        assertThatThrownBy(() -> new KeysetPruning(access).run(roots(first, second), (root, kept) -> {}))
                 .isInstanceOf(RefusedForSafety.class);
         assertThat(first.names()).contains("keys/00000001.json");
     }
@@ -270,7 +270,7 @@ class KeysetCareTest {
         rotate(first, second);
         first.plant(ObjectNames.generation(3).value(), new byte[0]);
 
-        KeysetPruning.Pruned pruned = new KeysetPruning(access).run(roots(first, second));
+        KeysetPruning.Pruned pruned = new KeysetPruning(access).run(roots(first, second), (root, kept) -> {});
 
         assertThat(pruned.kept()).isEqualTo(2);
         assertThat(first.names()).contains("keys/00000002.json", "keys/00000003.json");

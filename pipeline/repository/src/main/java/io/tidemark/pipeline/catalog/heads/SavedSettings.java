@@ -13,6 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Tidemark's own settings for a cluster, as a backup has saved them. They are in the manifest's metadata, where older readers ignore
@@ -26,6 +29,11 @@ public record SavedSettings(Map<String, String> values, List<String> withheld, L
     public static final SavedSettings NONE = new SavedSettings(Map.of(), List.of(), List.of());
 
     private static final String FACT = "settings";
+
+    /** The root, the repositories, the keys, and the settings that refer to one of them by its name. */
+    private static final Predicate<String> OF_THE_PLACE = Pattern.compile(
+                    "(repository|keys\\.(provider|recipients))\\..*|cluster\\.[^.]+\\.(root|(tde\\.providers|rehearse\\.repositories)\\..*)")
+            .asMatchPredicate();
 
     public SavedSettings {
         values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
@@ -55,6 +63,30 @@ public record SavedSettings(Map<String, String> values, List<String> withheld, L
         } catch (IllegalArgumentException | MalformedKey refused) {
             throw new IntegrityFailed("the saved settings cannot be read: " + refused.getMessage(), refused);
         }
+    }
+
+    /** Returns these settings with the root, the repositories and the keys of others. */
+    public SavedSettings movedTo(SavedSettings others) {
+        Map<String, String> moved = new LinkedHashMap<>(values);
+        moved.keySet().removeIf(OF_THE_PLACE);
+        others.values.forEach((key, value) -> {
+            if (OF_THE_PLACE.test(key)) {
+                moved.put(key, value);
+            }
+        });
+        return new SavedSettings(
+                moved,
+                Stream.concat(
+                                withheld.stream().filter(OF_THE_PLACE.negate()),
+                                others.withheld.stream().filter(OF_THE_PLACE))
+                        .toList(),
+                others.recoveryKeys);
+    }
+
+    public SavedSettings with(String key, String value) {
+        Map<String, String> more = new LinkedHashMap<>(values);
+        more.put(key, value);
+        return new SavedSettings(more, withheld, recoveryKeys);
     }
 
     public Facts into(Facts facts) {

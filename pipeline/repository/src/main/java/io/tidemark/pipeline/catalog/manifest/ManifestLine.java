@@ -312,6 +312,10 @@ public sealed interface ManifestLine {
             return new StoredFile(path, size, mode, modified, relation, state, tdeKey, judged, layout, seen);
         }
 
+        public StoredFile withLayout(ChunkReference moved) {
+            return new StoredFile(path, size, mode, modified, relation, state, tdeKey, checksums, moved, seen);
+        }
+
         public Optional<ChunkReference> layoutReference() {
             return Optional.ofNullable(layout);
         }

@@ -35,6 +35,15 @@ public record PackIndexLine(long offset, int storedLength, int length, FilePath 
         record FileLayout() implements Part {}
     }
 
+    public boolean isLayout() {
+        return what instanceof Part.FileLayout;
+    }
+
+    /** Returns the reference to the chunk, if its pack has this number. */
+    public ChunkReference in(int pack) {
+        return new ChunkReference(pack, offset, storedLength, length);
+    }
+
     /** Returns the line as UTF-8, with its newline. */
     public byte[] write() {
         StringBuilder out = new StringBuilder(128);

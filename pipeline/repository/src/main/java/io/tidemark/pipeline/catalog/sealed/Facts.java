@@ -84,7 +84,7 @@ public final class Facts {
     }
 
     /** Whether {@code sha256} is the digest of the compressed frames. */
-    boolean isDigestOfFrames() {
+    public boolean isDigestOfFrames() {
         return text(DIGESTED).filter(FRAMES::equals).isPresent();
     }
 
@@ -101,6 +101,17 @@ public final class Facts {
         JsonObject more = json.deepCopy();
         more.add(name, value.deepCopy());
         return new Facts(more, kind, digest);
+    }
+
+    public Facts without(String name) {
+        JsonObject fewer = json.deepCopy();
+        fewer.remove(name);
+        return new Facts(fewer, kind, digest);
+    }
+
+    /** Returns the same facts for other content. */
+    public Facts describing(ContentDigest other) {
+        return new Facts(json, kind, other).with("size", other.sizeBytes()).with("sha256", other.sha256());
     }
 
     /** Returns the kind of the object, such as {@code wal}, {@code history} or {@code pack}. */

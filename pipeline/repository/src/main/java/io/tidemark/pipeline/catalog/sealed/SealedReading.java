@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.sealed;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
@@ -193,6 +194,37 @@ public final class SealedReading {
                             .doOnNext(both -> compared(name, both.getT1(), both.getT2(), expand))
                             .then(Mono.empty()));
         });
+    }
+
+    /** Returns the whole content, still compressed. It fails before completion if {@link #verified} would fail. */
+    public Flux<ByteBuf> checkedContent(ObjectName name) {
+        return withKeys(known -> sealedBytes(name, known).transform(new UnsealStage(known, context(name), cpu)::apply));
+    }
+
+    /** Emits which key of the keyset has encrypted an object, counted from 1 in the order in which they were made; nothing if none has. */
+    public Mono<Integer> keyNumber(StoredObject object) {
+        List<SealingKey> known = keys.keyset().newestFirst();
+        if (!SealGeometry.isPossible(object.sizeBytes()) || SealGeometry.plainLength(object.sizeBytes()) == 0) {
+            return Mono.empty();
+        }
+        int length = (int) Math.min(object.sizeBytes(), SealGeometry.SEGMENT_BYTES);
+        int headerBytes = SealGeometry.HEADER_BYTES;
+        return collected(store.get(object.name(), ByteRange.of(0, length)), length)
+                .flatMapMany(first -> Flux.range(0, known.size())
+                        .transform(inTurn(
+                                i -> Buffers.drained(new UnsealRange(
+                                                        List.of(known.get(i)),
+                                                        context(object.name()),
+                                                        SealHeader.parse(first.slice(0, headerBytes)),
+                                                        ByteRange.of(0, 1),
+                                                        object.sizeBytes(),
+                                                        cpu)
+                                                .apply(Buffers.of(first.slice(headerBytes, length - headerBytes))))
+                                        .thenReturn(known.size() - i)
+                                        .onErrorComplete(Unreadable::isDamaged),
+                                1)))
+                .next()
+                .onErrorComplete(AuthenticationFailed.class);
     }
 
     /** Returns the header that is needed to open ranges of an object. A caller that reads several ranges asks for it once. */

@@ -208,7 +208,7 @@ public final class StoredSegments {
         return Flux.defer(() -> {
             OneFlow receiver = new OneFlow(name.objectName(), size, facts -> {});
             return new WalFileReader(objects, system, size, new WalFileName.Partial(segment), receiver)
-                    .readPartial(name);
+                    .readPartialObject(name);
         });
     }
 

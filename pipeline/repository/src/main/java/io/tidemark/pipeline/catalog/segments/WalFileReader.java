@@ -28,8 +28,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads one archived WAL file in whichever form the repository has it. Recovery, planning, searching and {@code verify} all read through this
- * class, so they agree on what is there. It tries these forms, in this order:
+ * Reads one archived WAL file in any of its forms. Recovery, planning, searching and {@code verify} all use this
+ * class, so they find the same files. It tries these forms, in this order:
  *
  * <ol>
  *   <li>the object with the file's own name;
@@ -102,7 +102,7 @@ public record WalFileReader(
     }
 
     /** Reads one of the objects of a {@code .partial} file, which pg_tde may still encrypt. */
-    Flux<ByteBuf> readPartial(CatalogName name) {
+    Flux<ByteBuf> readPartialObject(CatalogName name) {
         return name.original() instanceof CatalogName.AsFound
                 ? objects.names(name.objectName().value())
                         .collectList()

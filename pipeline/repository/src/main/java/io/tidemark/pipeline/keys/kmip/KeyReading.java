@@ -115,6 +115,13 @@ final class KeyReading {
         });
     }
 
+    /** Returns the state of a key that may not leave its server. Fails if the key was destroyed. */
+    Mono<KeyState> stateAtServer(UniqueIdentifier id) {
+        return server.ask(new GetAttributes(id, STATE_AND_NAME))
+                .doOnNext(attributes -> requireNotDestroyed(attributes, id))
+                .map(KeyReading::state);
+    }
+
     private static void requireNotDestroyed(Attributes attributes, UniqueIdentifier id) {
         if (attributes.state().filter(StateWords::isDestroyed).isPresent()) {
             throw KmipRefusals.lost(identified(null, id), null);

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
@@ -38,6 +39,7 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
     private final KmipAccess server;
     private final TimeLimit limit;
     private final KmipRefusals refusals;
+    private final KeyReading reading;
     private final KeySearch search;
     private final KmipKeyCreation making;
     private final ServerCipher cipher;
@@ -57,7 +59,7 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
         this.server = clients.access(settings);
         this.limit = new TimeLimit(settings.waits().whole(), timers);
         this.refusals = new KmipRefusals(server);
-        KeyReading reading = new KeyReading(server, events);
+        this.reading = new KeyReading(server, events);
         this.search = new KeySearch(server, reading, refusals, events);
         this.making = new KmipKeyCreation(server, search, reading, events);
         this.cipher = new ServerCipher(server, search, random);
@@ -77,6 +79,13 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
     public Mono<FetchedKey> fetch(KeyReference reference) {
         return told(limit.on(ready(search.fetch(reference)), FetchedKey::close), reference)
                 .doOnDiscard(FetchedKey.class, FetchedKey::close);
+    }
+
+    /** Asks for the state of the key with this identifier, without fetching it. */
+    public Mono<KeyState> stateOf(String id) {
+        return told(
+                limit.on(ready(Mono.defer(() -> reading.stateAtServer(KeySearch.identifier(id))))),
+                new KeyReference(null, id, null));
     }
 
     @Override

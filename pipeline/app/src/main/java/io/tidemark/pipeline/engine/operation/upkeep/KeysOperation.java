@@ -13,7 +13,9 @@ import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
+import io.tidemark.pipeline.inspect.keys.KeyStates;
 import io.tidemark.pipeline.keys.GenerationMaker;
+import io.tidemark.pipeline.keys.GenerationRecord;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.maintenance.change.RunMode;
@@ -26,6 +28,7 @@ import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Shows and changes the keyset of a cluster, in all of its repositories. */
@@ -57,20 +60,48 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     public KeysetPruning.Pruned prune(RunMode mode) {
         List<KeyRoot> roots = roots();
         KeysetPruning pruning = new KeysetPruning(site.keysets(cluster));
-        return mode.isDryRun() ? pruning.plan(roots) : pruning.run(roots);
+        return mode.isDryRun() ? pruning.plan(roots) : pruning.run(roots, this::keepRecords);
+    }
+
+    private void keepRecords(KeyRoot root, int kept) {
+        try (Repository repository =
+                await(site.repositories(cluster).open(root.name(), root.requirement(), root.store()))) {
+            GenerationRecord.all(repository, site.keysets(cluster), unreadable -> {}).stream()
+                    .filter(generation -> generation.removed() == null && generation.number() < kept)
+                    .forEach(generation ->
+                            generation.keep(repository.objects(), site.clock().instant()));
+        }
     }
 
     /** Finds out which of pg_tde's principal keys the objects of a repository need. A failure is part of the result. */
     public AuditedRepository audit(RepositorySettings settings, Progress progress) {
+        return audit(settings, progress, null);
+    }
+
+    /** Does the same, and adds the history of all keys. It asks their providers. */
+    public AuditedRepository auditWithHistory(RepositorySettings settings, Progress progress) {
+        return audit(
+                settings, progress, new KeyStates(site.keys(), site.principalKeys(cluster, cluster.dataDirectory())));
+    }
+
+    private AuditedRepository audit(RepositorySettings settings, Progress progress, @Nullable KeyStates states) {
         String location = settings.place().of(cluster.name());
         ClusterHints hints = site.hints(cluster.name());
         Mono<Repository> opening = site.open(cluster, settings);
         try (Repository repository = await(opening)) {
-            List<AuditedSystem> systems = new KeyAudit().of(repository, progress);
+            KeyAudit audit = new KeyAudit();
+            List<AuditedSystem> systems = audit.of(repository, progress);
             Production production = Production.of(SystemLives.of(repository).read(), null);
-            return new AuditedRepository(settings, location, hints, production, systems, null);
+            return new AuditedRepository(
+                    settings,
+                    location,
+                    hints,
+                    production,
+                    systems,
+                    null,
+                    states == null ? null : audit.history(repository, systems, site.keysets(cluster), states));
         } catch (RuntimeException failure) {
-            return new AuditedRepository(settings, location, hints, Production.NONE, List.of(), failure);
+            return new AuditedRepository(settings, location, hints, Production.NONE, List.of(), failure, null);
         }
     }
 

@@ -1,21 +1,15 @@
-package io.tidemark.pipeline.backup.pack;
+package io.tidemark.pipeline.catalog.manifest;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.tidemark.pipeline.backup.request.SourceFailure;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.FrameStart;
-import io.tidemark.pipeline.catalog.manifest.ManifestFrames;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
-import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.stage.DigestStage;
+import io.tidemark.pipeline.stage.Spill;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +64,16 @@ public final class ManifestBuilder {
     public ManifestLine.Entry entry(byte[] written, UnaryOperator<StoredFile> judge) throws IOException {
         ManifestLine.Entry before = ManifestWriter.read(written);
         ManifestLine.Entry entry = before instanceof StoredFile file ? judge.apply(file) : before;
-        byte[] line = entry.equals(before) ? written : ManifestLineWriter.write(entry);
+        add(entry, entry.equals(before) ? written : ManifestLineWriter.write(entry));
+        return entry;
+    }
+
+    /** Adds an entry that was read from another manifest. */
+    public void entry(ManifestLine.Entry entry) throws IOException {
+        add(entry, ManifestLineWriter.write(entry));
+    }
+
+    private void add(ManifestLine.Entry entry, byte[] line) throws IOException {
         writer.entry(entry, line);
         if (!inFiles) {
             endFrame();
@@ -80,7 +83,6 @@ public final class ManifestBuilder {
             firstPath = entry.path();
         }
         append(line);
-        return entry;
     }
 
     /** Adds the footer and ends the manifest. */
@@ -117,7 +119,7 @@ public final class ManifestBuilder {
                                 sink.next(next);
                             }
                         } catch (IOException e) {
-                            sink.error(SourceFailure.ofSpill(e));
+                            sink.error(Spill.failure(e));
                         }
                     }),
                     in -> {});

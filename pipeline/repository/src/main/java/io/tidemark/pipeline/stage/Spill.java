@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.backup.pack;
+package io.tidemark.pipeline.stage;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.seal.SealContext;
@@ -8,6 +8,8 @@ import io.tidemark.crypto.seal.Sealer;
 import io.tidemark.crypto.seal.SealingKey;
 import io.tidemark.crypto.seal.SegmentPosition;
 import io.tidemark.crypto.seal.Unsealer;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,6 +46,14 @@ public final class Spill implements AutoCloseable {
         this.secret = SecretBytes.copyOf(bytes);
         Arrays.fill(bytes, (byte) 0);
         this.key = SealingKey.of(1, secret);
+    }
+
+    /** Returns what users are told about an error of a temporary file. */
+    public static TidemarkException failure(IOException e) {
+        return new StoreFailed(
+                "the temporary file for sorting or indexing the files failed: " + e.getMessage(),
+                "set TMPDIR to a directory with room for about 1000 bytes a file of the cluster",
+                e);
     }
 
     /** A finished run and its place in the file. */
