@@ -377,7 +377,7 @@ groups:
             Run `tidemark check`. If archiving works, lower archive_timeout or stream the WAL.
 
       - alert: TidemarkFinding
-        expr: tidemark_finding{name=~"rto-missed|repository-full|old-wal-missing|wal-old|wal-still-encrypted|wal-stored-twice|conflicting-wal|timeline-unreachable"} > 0
+        expr: tidemark_finding{name=~"rto-missed|sheet-old|bad-blocks|repository-full|old-wal-missing|wal-old|wal-still-encrypted|wal-stored-twice|conflicting-wal|timeline-unreachable"} > 0
         for: 10m
         labels:
           severity: warning

@@ -131,6 +131,9 @@ public final class Repositories {
     }
 
     private static boolean isSealed(ObjectName name) {
+        if (name.value().startsWith(ObjectNames.SPARES)) {
+            return false;
+        }
         assertThat(ObjectNames.parse(name))
                 .as("a name that Tidemark writes: " + name)
                 .isPresent();

@@ -77,8 +77,8 @@ final class StolenKeyTest {
             assertThat(follow("4. Change").said()).contains("you may delete");
 
             oldBucket.setFaults(new FaultPlan(1, Integer.MAX_VALUE, 1, Fault.INTERNAL_ERROR));
-            cluster.run("kmip", "revoke", "--name=stolen", "--yes");
-            cluster.run("kmip", "destroy", "--name=stolen", "--yes");
+            cluster.run("kmip", "revoke", "--reason=key-compromise", "--name=stolen", "--yes");
+            cluster.run("kmip", "destroy", "--set=cluster.prod.connection=" + cluster.connection(server), "--name=stolen", "--yes");
             Files.delete(cluster.directory().resolve("safe/stolen"));
             moment();
             requireAudit();
@@ -148,7 +148,8 @@ final class StolenKeyTest {
                 assertThat(pass.process().isAlive()).as(pass.errors()).isTrue();
                 pass.killNow();
             }
-            newBucket.setFaults(new FaultPlan(5, 6, 0.1, Fault.LOST_ANSWER, Fault.CUT_REQUEST, Fault.CUT_ANSWER, Fault.SLOW_DOWN));
+            newBucket.setFaults(
+                    new FaultPlan(5, 6, 0.1, Fault.LOST_ANSWER, Fault.CUT_REQUEST, Fault.CUT_ANSWER, Fault.SLOW_DOWN));
             assertThat(follow("2. Copy").said()).contains("NOT FINISHED");
             newBucket.clearFaults();
             cluster.backup(server);

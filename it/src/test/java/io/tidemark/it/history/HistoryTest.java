@@ -4,6 +4,8 @@ import io.tidemark.it.cluster.AskedSeeds;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.TestInstance;
@@ -130,5 +132,21 @@ final class HistoryTest {
         Layout drawn = Layout.drawn(Histories.random(seed));
         brief.run(
                 seed, seed % 2 == 1 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), LostHosts::run);
+    }
+
+    /** Each seed begins with another of the three steps. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfLongSteps")
+    void lostKeyset_minimalWal_andBadBlocks_giveNoWrongRows(long seed) throws Exception {
+        List<Step.Action> steps =
+                new ArrayList<>(List.of(Ageing::loseKeyset, Ageing::loadWithMinimalWal, Ageing::backUpBadBlock));
+        Collections.rotate(steps, (int) seed);
+        Layout drawn = Layout.drawn(Histories.random(seed));
+        brief.run(seed, seed % 2 == 0 ? drawn.withServers() : drawn.withSummaries(), history -> {
+            Accidents.promote(history);
+            for (Step.Action step : steps) {
+                step.run(history);
+            }
+        });
     }
 }

@@ -70,6 +70,7 @@ final class LostHosts {
                 "--set=keys.recovery-key=" + recoveryKey,
                 "--set=daemon.start=never",
                 "--take-over",
+                "--trust-saved=yes",
                 "--yes",
                 "--to=" + production.data(),
                 "--port=" + ChildServer.freePort(),

@@ -36,8 +36,8 @@ final class StolenKeys {
                 .toList();
         for (String repository : repositories) {
             yaml = yaml.replace(
-                    cluster.repository(repository).toString(),
-                    cluster.newDirectory(name + repository).toString());
+                    "directory: " + cluster.repository(repository),
+                    "directory: " + cluster.newDirectory(name + repository));
         }
         List<String> words = List.of(
                 "reencrypt",

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -136,7 +137,75 @@ final class AdoptionTest {
                             "- streaming of WAL",
                             "- notifications")
                     .containsPattern("(?m)^backup ");
+            assertThat(server.dataDirectory().resolve("postgresql.auto.conf"))
+                    .content()
+                    .doesNotContain("restore_command", "recovery");
+            assertThat(onNewHost(0, "setup", "--dry-run", "--set=cluster.prod.retention.window=30d"))
+                    .containsPattern("NOT SAVED .* set .*cluster.prod.retention.window=30d");
         }
+    }
+
+    @Test
+    void repositoryOfTheSheetHasFallenBehind_soTheTakeOverAsksTheOther() throws Exception {
+        try (cluster) {
+            cluster.run(
+                    "keys",
+                    "recovery-key",
+                    "--out",
+                    safe.resolve("recovery.key").toString());
+            cluster.withKeys(
+                    cluster.keys() + "    - { recovery: " + safe + "/recovery.key.pub }\ndaemon: { start: never }\n");
+            cluster.initRepositories();
+            PostgresServer lost = cluster.newServerWith(ledger);
+            cluster.backup(lost);
+            try (Connection session = lost.connect()) {
+                ledger.write(session, 3);
+                Cluster.archiveEverything(session);
+            }
+            String sheet = cluster.run("init").output();
+            cluster.destroy(lost);
+            Files.delete(cluster.lastSegment("first"));
+            cluster.newDirectory("new");
+            PostgresServer server = cluster.serverOn("new");
+            List<String> words = new ArrayList<>(List.of(bySheet(
+                    "first",
+                    "recovery.key",
+                    "--to=" + server.dataDirectory(),
+                    "--take-over",
+                    "--yes",
+                    "--port=" + ChildServer.freePort(),
+                    "--pg-bin=" + cluster.postgres(17).resolve("bin"))));
+
+            assertThat(restore(8, words.toArray(String[]::new)))
+                    .contains("" + cluster.repository("second"), "--trust-saved yes", "--repository first");
+            words.add("--trust-saved=yes");
+            refuseAnotherRoot(words);
+            restore(0, words.toArray(String[]::new));
+
+            server.stop();
+            server.start();
+            adopt(0, server, "--yes", "--trust-saved=yes");
+            try (Connection session = server.connect()) {
+                assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+            }
+            assertThat(sheet).contains("--set repository.second.directory=");
+            assertThat(sheet.contains("Keep copies of these files")).isEqualTo(cluster.isEncrypted());
+        }
+    }
+
+    private void refuseAnotherRoot(List<String> words) throws IOException {
+        Path second = cluster.repository("second").resolve("prod");
+        Path aside = Files.move(second, safe.resolve("second"));
+        ended(
+                0,
+                cluster.productWith(
+                                "forger.yaml",
+                                "cluster: { prod: {} }\nrepository: { second: { directory: " + second.getParent()
+                                        + " } }\n" + cluster.keys())
+                        .run("init", "--new-root"));
+        assertThat(restore(8, words.toArray(String[]::new))).contains("cannot be asked", "root");
+        ScratchDirectory.delete(second);
+        Files.move(aside, second);
     }
 
     private void loseTheHost() throws Exception {
@@ -197,7 +266,8 @@ final class AdoptionTest {
         Path last = cluster.lastSegment("first");
         Path late = Files.move(last, safe.resolve("late"));
         List<String> words = new ArrayList<>(List.of(bySheet("first", "recovery.key", "--to", data.toString())));
-        words.addAll(List.of("--take-over", "--yes", "--port", Integer.toString(ChildServer.freePort())));
+        words.addAll(List.of(
+                "--take-over", "--repository=first", "--yes", "--port", Integer.toString(ChildServer.freePort())));
         words.addAll(
                 List.of("--pg-bin", cluster.postgres(17).resolve("bin").toString(), "--set=limits.download=400KiB"));
         Programs.Running first = withoutConfiguration().start("restore", words.toArray(String[]::new));

@@ -69,15 +69,16 @@ final class LostDebianHostTest {
                     .contains("a primary of this cluster runs on this host");
 
             for (int rows = 3; rows <= 4; rows++) {
+                // The old cluster stands in for the empty one of the package.
+                sh(LostHost.line("pg_dropcluster .*", sheet));
                 // Debian's own directory for logs is closed to the user of this test.
-                sh(
-                        "pg_ctlcluster %s stop && rm -r lib etc/* host/* && mkdir -p %s lib/%s && ln -s $HOME/server.log %2$s/log"
-                                .formatted(cluster, etc, version));
+                sh("rm -rf lib etc/* host/* && mkdir -p %s && ln -s $HOME/server.log %<s/log".formatted(etc));
                 passJava(etc);
                 assertThat(host.ended(2, takeOver)).contains("IT MAY STILL BE RUNNING", "asks first");
                 assertThat(Path.of(data)).doesNotExist();
                 if (rows == 4) {
                     // This leaves what a kill before the start of the server leaves.
+                    sh("mkdir -p lib/" + version);
                     host.must(takeOver.replace("--take-over", "--same-cluster --with-config"));
                 }
                 assertThat(host.must(takeOver + " --yes"))

@@ -22,6 +22,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -71,10 +73,19 @@ public final class Main {
     /** Runs the command. Every failure, also an error of the JVM, becomes an exit code that the caller understands. */
     private int answer() {
         try {
+            if ("?".equals(System.getProperty("user.name"))) {
+                // Files show a user without an entry in passwd by number.
+                System.setProperty("user.name", ownProcess("", Files::getOwner));
+            }
             isAnsweredQuickly = QuickAnswers.print(args, console);
             ExitCode code = isAnsweredQuickly ? ExitCode.DONE : await(Wiring.parse(args));
             if (console.out().verbatim().checkError()) {
-                throw new StoreFailed("standard output could not be written");
+                StoreFailed unwritten = new StoreFailed("standard output could not be written");
+                // A reader such as head has had enough, which needs no message.
+                return contract.number(
+                        ownProcess("fd/1", Files::readSymbolicLink).startsWith("pipe:")
+                                ? ExitCode.of(unwritten)
+                                : told(unwritten));
             }
             return contract.number(code);
         } catch (PassedOn status) {
@@ -177,5 +188,17 @@ public final class Main {
         ExitCode code = ExitCode.of(failure);
         console.err().println(code == ExitCode.BUG ? BugReport.of(failure, args).tell() : ErrorText.of(failure));
         return code;
+    }
+
+    private interface Question {
+        Object about(Path file) throws IOException;
+    }
+
+    private static String ownProcess(String file, Question question) {
+        try {
+            return question.about(Path.of("/proc/self", file)).toString();
+        } catch (IOException unknown) {
+            return "?";
+        }
     }
 }

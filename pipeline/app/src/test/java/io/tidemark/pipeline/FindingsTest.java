@@ -119,6 +119,19 @@ final class FindingsTest {
                 Files.delete(stored('C', ""));
             }
             case RTO_MISSED -> rehearsed(0, Duration.ofHours(2));
+            case SHEET_OLD ->
+                cluster.must(
+                        "sheet",
+                        "--set=repository.gone.directory=" + cluster.directory.resolve("gone"),
+                        "--set=repository.gone.required=false");
+            case BAD_BLOCKS -> {
+                cluster.later(Duration.ofMinutes(1));
+                assertThat(cluster.at("keys")
+                                .withBadBlock()
+                                .run("backup", "--from-directory", cluster.data.toString())
+                                .code())
+                        .isEqualTo(4);
+            }
             case REHEARSAL_FAILED -> rehearsed(0, null);
             case REHEARSAL_OLD, BACKUP_OLD -> later = Duration.ofDays(4000);
             case REPOSITORY_UNREADABLE -> ScratchDirectory.delete(root);
@@ -215,6 +228,18 @@ final class FindingsTest {
         }
     }
 
+    @Test
+    void growthSinceTheRehearsal_countsTowardsTheRto() throws IOException {
+        try {
+            rehearsed(0, Duration.ofHours(1).minusMillis(1), 1, 0);
+            cluster.later(Duration.ZERO);
+            assertThat(cluster.run("info").said()).contains("[rto-missed]");
+        } finally {
+            ScratchDirectory.delete(cluster.directory);
+            copy(saved, cluster.directory);
+        }
+    }
+
     private List<String> places(Concern concern, ServiceView service) {
         cluster.later(later);
         List<String> all = new ArrayList<>(List.of(
@@ -256,6 +281,10 @@ final class FindingsTest {
 
     /** @param took null for one that has failed */
     private void rehearsed(int seconds, Duration took) {
+        rehearsed(seconds, took, 0, 1);
+    }
+
+    private void rehearsed(int seconds, Duration took, long fileMillis, long replayMillis) {
         Instant end = Instant.now().plusSeconds(seconds);
         put(
                 RehearsalName.of(end, 0).objectName(),
@@ -268,7 +297,9 @@ final class FindingsTest {
                                 "the end",
                                 List.of(),
                                 null,
-                                took == null ? null : new Rehearsal.Measured(took.toMillis(), null, 1, 1, 1, 1),
+                                took == null
+                                        ? null
+                                        : new Rehearsal.Measured(took.toMillis(), null, 1, fileMillis, 1, replayMillis),
                                 1,
                                 took == null ? root + " is gone" : null,
                                 system)

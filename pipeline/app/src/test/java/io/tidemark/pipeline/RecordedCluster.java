@@ -33,6 +33,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -232,5 +233,19 @@ final class RecordedCluster {
                 Contract.of(all));
         ExitCode code = ProgramUnderTest.carryOut(invocation, context, directory);
         return new Ended(code.number(), said.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Damages the first block of the largest relation. */
+    RecordedCluster withBadBlock() throws IOException {
+        try (Stream<Path> all = Files.walk(data.resolve("base"))) {
+            Path file = all.filter(one -> Files.isRegularFile(one)
+                            && one.getFileName().toString().matches("[0-9]+"))
+                    .max(Comparator.comparingLong(one -> one.toFile().length()))
+                    .orElseThrow();
+            byte[] content = Files.readAllBytes(file);
+            content[5000] ^= 1;
+            Files.write(file, content);
+        }
+        return this;
     }
 }

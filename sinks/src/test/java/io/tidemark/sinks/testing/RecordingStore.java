@@ -83,7 +83,7 @@ public final class RecordingStore extends ForwardingStore {
     public Mono<StoredObject> stat(ObjectName name) {
         return Mono.defer(() -> {
             requests.add("HEAD " + name);
-            return store().stat(name);
+            return latency.then(store().stat(name));
         });
     }
 
@@ -91,7 +91,7 @@ public final class RecordingStore extends ForwardingStore {
     public Flux<StoredObject> list(String prefix) {
         return Flux.defer(() -> {
             requests.add("LIST " + prefix);
-            return store().list(prefix);
+            return latency.thenMany(store().list(prefix));
         });
     }
 
@@ -99,7 +99,7 @@ public final class RecordingStore extends ForwardingStore {
     public Flux<StoredObject> list(String prefix, String after) {
         return Flux.defer(() -> {
             requests.add("LIST " + prefix + " after " + after);
-            return store().list(prefix, after);
+            return latency.thenMany(store().list(prefix, after));
         });
     }
 

@@ -24,8 +24,10 @@ import io.tidemark.pipeline.cli.kmip.KmipCommand;
 import io.tidemark.pipeline.cli.repository.CopyCommand;
 import io.tidemark.pipeline.cli.repository.ExpireCommand;
 import io.tidemark.pipeline.cli.repository.InitCommand;
+import io.tidemark.pipeline.cli.repository.LeaveCommand;
 import io.tidemark.pipeline.cli.repository.ReencryptCommand;
 import io.tidemark.pipeline.cli.repository.RepairCommand;
+import io.tidemark.pipeline.cli.repository.SheetCommand;
 import io.tidemark.pipeline.cli.repository.VerifyCommand;
 import io.tidemark.pipeline.cli.restore.ExtractCommand;
 import io.tidemark.pipeline.cli.restore.PatroniCommand;
@@ -55,13 +57,13 @@ public final class Commands {
     static Map<String, List<String>> all() {
         Map<String, List<String>> groups = new LinkedHashMap<>();
         groups.put("Try it", List.of("demo"));
-        groups.put("Set up", List.of("setup", "init", "config", "completion"));
+        groups.put("Set up", List.of("setup", "init", "sheet", "config", "completion"));
         groups.put("Archiving, run by PostgreSQL", List.of("archive-push", "archive-get", "receive", "daemon"));
         groups.put(
                 "Back up and restore",
                 List.of("backup", "restore", "extract", "promote", "patroni", "info", "timeline"));
         groups.put("Check", List.of("check", "verify", "rehearse", "notify", "report"));
-        groups.put("Maintain repositories", List.of("expire", "wal", "copy", "repair"));
+        groups.put("Maintain repositories", List.of("expire", "wal", "copy", "leave", "repair"));
         groups.put("Manage keys", List.of("keys", "reencrypt", "kmip", "tde"));
         return groups;
     }
@@ -92,6 +94,8 @@ public final class Commands {
             case "report" -> new ReportCommand();
             case "expire" -> new ExpireCommand();
             case "wal" -> new WalCommand();
+            case "sheet" -> new SheetCommand();
+            case "leave" -> new LeaveCommand();
             case "copy" -> new CopyCommand();
             case "repair" -> new RepairCommand();
             case "keys" -> new KeysCommand();

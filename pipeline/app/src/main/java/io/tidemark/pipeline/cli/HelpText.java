@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.GroupedOptions;
 import io.tidemark.pipeline.cli.command.Verb;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,9 @@ final class HelpText implements Verb {
         sections.put(
                 UsageMessageSpec.SECTION_KEY_PARAMETER_LIST, help -> titled(help, "Arguments", help.parameterList()));
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpText::options);
-        sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpText::examples);
+        sections.put(
+                UsageMessageSpec.SECTION_KEY_FOOTER,
+                help -> spec.userObject() instanceof GroupedOptions ? "" : examples(help));
         sections.put(UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST, help -> exitCodes(help, spec));
         return line.getUsageMessage(colours);
     }
@@ -95,6 +98,17 @@ final class HelpText implements Verb {
             if (!option.hidden()) {
                 (option.scopeType() == CommandLine.ScopeType.INHERIT ? common : own).add(option);
             }
+        }
+        if (help.commandSpec().userObject() instanceof GroupedOptions grouped) {
+            StringBuilder text = new StringBuilder(examples(help));
+            for (GroupedOptions.Group group : grouped.groups()) {
+                List<OptionSpec> some = Stream.of(group.names().split(" "))
+                        .map(help.commandSpec()::findOption)
+                        .toList();
+                own.removeAll(some);
+                text.append(list(help, group.title(), some));
+            }
+            return text + list(help, "Other options", own) + list(help, "Options of every command", common);
         }
         return list(help, "Options", own) + list(help, "Options of every command", common);
     }

@@ -55,7 +55,9 @@ final class PicocliErrors {
                             + spec.positionalParameters().size() + " arguments, not more");
         }
 
-        Optional<String> nearest = NearestWord.of(word, spec.subcommands().keySet());
+        Optional<String> nearest = spec.parent() == null && word.matches("status|list|ls")
+                ? Optional.of("info")
+                : NearestWord.of(word, spec.subcommands().keySet());
         return usage(
                 spec,
                 spec.qualifiedName() + " has no command \"" + word + "\""

@@ -47,7 +47,7 @@ final class ReportCommand implements Verb {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Option(
-            names = "--to",
+            names = {"--out", "--to"},
             paramLabel = "FILE",
             description = "A file that does not exist yet. Default: a new one in the temporary directory.")
     @Nullable

@@ -75,9 +75,9 @@ public final class BackgroundStart {
      * Starts a daemon, unless there is a reason not to. Blocks for two seconds at most.
      *
      * @param rules whether a daemon is wanted
-     * @param dataDirectory of the server that runs the command, which is the command's working directory
+     * @param dataDirectory of the server that runs the command, which is the command's working directory; null if a restore is about to start one
      */
-    public void start(DaemonRules rules, Path dataDirectory) {
+    public void start(DaemonRules rules, @Nullable Path dataDirectory) {
         if (rules.start() == DaemonRules.Start.NEVER) {
             return;
         }
@@ -120,15 +120,15 @@ public final class BackgroundStart {
         return false;
     }
 
-    private @Nullable String whyNot(Path dataDirectory) throws IOException {
+    private @Nullable String whyNot(@Nullable Path dataDirectory) throws IOException {
         if (!Files.isExecutable(program.client())) {
             return "there is no " + program.client();
         }
-        Optional<PostmasterPid> server = PostmasterPid.ifReadable(dataDirectory);
-        if (server.isEmpty()) {
+        Optional<PostmasterPid> server = Optional.ofNullable(dataDirectory).flatMap(PostmasterPid::ifReadable);
+        if (dataDirectory != null && server.isEmpty()) {
             return "no server runs in " + dataDirectory;
         }
-        if (server.get().isStopping()) {
+        if (server.filter(PostmasterPid::isStopping).isPresent()) {
             return "the server is stopping";
         }
         for (SocketPlace place : places) {
@@ -143,13 +143,14 @@ public final class BackgroundStart {
      * Returns whether PostgreSQL may be process 1, as in many containers. It would then adopt the daemon, and restart all sessions if that is
      * killed. So the client puts a keeper between the two.
      */
-    private boolean isPostmaster(Path dataDirectory) throws IOException {
+    private boolean isPostmaster(@Nullable Path dataDirectory) throws IOException {
         String first = String.join("", lines(processes.resolve("1/comm"))).strip();
         return first.equals("postgres")
                 || first.equals("postmaster")
-                || PostmasterPid.ifReadable(dataDirectory)
-                        .map(server -> server.pid().equals(Optional.of(1L)))
-                        .orElse(true);
+                || dataDirectory != null
+                        && PostmasterPid.ifReadable(dataDirectory)
+                                .map(server -> server.pid().equals(Optional.of(1L)))
+                                .orElse(true);
     }
 
     /** Returns the lines of the file; none if it does not exist, or this user may not read it. */

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
+import io.tidemark.pipeline.keys.KeptKeyset;
 import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.ProviderCertificates;
@@ -40,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,7 @@ public final class Site {
     private final Occasion occasion;
     private final Supplier<EventLog> log;
     private final ConfiguredStores configured;
+    private final Map<String, KeptKeyset> keysets = new ConcurrentHashMap<>();
     private Stores stores;
 
     /** Written by the command's thread, and read by that of {@code Main}. */
@@ -357,22 +360,25 @@ public final class Site {
         String place = repository.place().of(cluster.name());
         Mono<ObjectStore> store =
                 Mono.fromSupplier(() -> store(cluster, repository)).subscribeOn(files());
+        if (repository.place() instanceof RepositoryPlace.Directory) {
+            return new ConfiguredRepository(
+                    repository.name(), repository.requirement(), place, opened(access, cluster, repository), store);
+        }
         if (repository.place() instanceof RepositoryPlace.Bucket bucket) {
             // This shows now whether the libraries for buckets are installed, before anything is done.
             configured.buckets();
-            // Certificates, credentials and host names may be on a server that does not answer. Then only this
-            // repository has to wait.
-            return new ConfiguredRepository(
-                    repository.name(),
-                    repository.requirement(),
-                    place + " at " + bucket.s3().endpoint(),
-                    Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files()),
-                    store);
+            place += " at " + bucket.s3().endpoint();
         }
-        Mono<Repository> opening = repository.place() instanceof RepositoryPlace.Directory
-                ? opened(access, cluster, repository)
-                : Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files());
-        return new ConfiguredRepository(repository.name(), repository.requirement(), place, opening, store);
+        // Certificates, credentials and host names may be on a server that does not answer. Then only this repository
+        // has to wait.
+        return new ConfiguredRepository(
+                repository.name(),
+                repository.requirement(),
+                place,
+                Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files()),
+                store,
+                keysets.computeIfAbsent(
+                        cluster.name() + "/" + repository.name(), first -> new KeptKeyset(access, files())));
     }
 
     private Mono<Repository> opened(RepositoryAccess access, ClusterSettings cluster, RepositorySettings repository) {

@@ -50,11 +50,17 @@ record ArchiveQuestions(
             FetchRequest request,
             Function<FoundFile, Mono<Void>> target,
             UnfinishedSegment unfinished) {
-        return orDoubt(repository, repository.use(opened -> {
-            RepositorySearch search = search(opened, request, target);
-            return search.run()
-                    .doOnNext(answer -> search.unfinished().ifPresent(cover -> unfinished.offer(repository, cover)));
-        }));
+        // Only a repository that was opened anew may say that a file is absent.
+        return orDoubt(
+                repository,
+                repository
+                        .ifKept(opened -> search(opened, request, target).deliverIfOrdinary())
+                        .switchIfEmpty(repository.use(opened -> {
+                            RepositorySearch search = search(opened, request, target);
+                            return search.run()
+                                    .doOnNext(answer -> search.unfinished()
+                                            .ifPresent(cover -> unfinished.offer(repository, cover)));
+                        })));
     }
 
     /** Turns a failure, and the end of the deadline, into a doubt. */

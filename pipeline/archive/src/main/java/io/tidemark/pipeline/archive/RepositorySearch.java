@@ -120,6 +120,19 @@ final class RepositorySearch implements WalFileReader.Receiver {
         return answer(reader().read(normal)).switchIfEmpty(Mono.defer(() -> answer(reader().readExactly(normal))));
     }
 
+    /** Tries only the object with a segment's own name. Empty if more must be looked at. */
+    Mono<Answer> deliverIfOrdinary() {
+        return request.file() instanceof WalFileName.Segment && request.branch().isNone()
+                ? answer(reader().readExactly(normalName())).onErrorComplete(Unreadable::isDamaged)
+                : Mono.empty();
+    }
+
+    /** AES-GCM and the checksum of Zstandard prove the content. Only a branch is chosen by its digest. */
+    @Override
+    public boolean needsDigest() {
+        return !request.branch().isNone();
+    }
+
     private WalFileReader reader() {
         return new WalFileReader(
                 repository.objects().with(new SegmentDecryption(server::principals)),

@@ -5,8 +5,10 @@ import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.ServerKeys.KeysChanged;
 import io.tidemark.pipeline.archive.request.PushSettings;
+import io.tidemark.pipeline.archive.request.Visibility;
 import io.tidemark.pipeline.catalog.AdmissionMemory;
 import io.tidemark.pipeline.catalog.CaptureMemory;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.log.ArchiverIndex;
@@ -31,6 +33,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -316,16 +320,25 @@ public final class WalArchiver {
                 requiredDone.asMono(),
                 Mono.delay(Duration.ofNanos(settings.deadline().toNanos() / OPTIONAL_SHARE), files));
         // The required repositories stand first in Mono.when, so that they are subscribed to first.
-        Mono<Void> whereOptional =
-                optional.run(file.name(), repository -> store(repository, file, keys), WalArchiver::isFailure, enough);
+        Mono<Void> whereOptional = optional.run(
+                file.name(),
+                repository -> repository.write(opened -> store(opened, file, keys)),
+                WalArchiver::isFailure,
+                enough);
         return Mono.when(required, whereOptional);
     }
 
     /** Stores the file in all required repositories, also if some of them fail. Fails with the worst of their failures. */
     private Mono<Void> storeInRequired(PreparedFile file, SegmentKeys keys) {
+        Set<ConfiguredRepository> lacking = ConcurrentHashMap.newKeySet();
+        repositories.stream().filter(ConfiguredRepository::required).forEach(lacking::add);
         return Flux.fromStream(repositories.stream().filter(ConfiguredRepository::required))
                 .transform(sideBySide(
-                        repository -> store(repository, file, keys)
+                        repository -> repository
+                                .write(opened -> store(opened, file, keys)
+                                        .then(Mono.defer(() -> lacking.remove(repository) && lacking.isEmpty()
+                                                ? Visibility.tell()
+                                                : Mono.empty())))
                                 .doOnError(
                                         WalArchiver::isFailure,
                                         why -> report(ArchiveEvent.NOT_STORED, file, repository.name(), why))
@@ -339,11 +352,10 @@ public final class WalArchiver {
                 .flatMap(gravest -> Mono.error(gravest.error()));
     }
 
-    private Mono<Void> store(ConfiguredRepository configured, PreparedFile file, SegmentKeys keys) {
-        return configured.use(repository -> Systems.requireAdmitted(
-                        repository, origin.system(), origin.postgres(), memory.admissions())
+    private Mono<Void> store(Repository repository, PreparedFile file, SegmentKeys keys) {
+        return Systems.requireAdmitted(repository, origin.system(), origin.postgres(), memory.admissions())
                 .then(Mono.defer(() -> capture.into(repository, keys, file)))
-                .flatMap(stored -> new RepositoryPush(repository, origin.system(), stored, events).run()));
+                .flatMap(stored -> new RepositoryPush(repository, origin.system(), stored, events).run());
     }
 
     /** KeysChanged is no failure of a repository: the whole push begins again. */

@@ -141,7 +141,7 @@ public final class WalFetcher {
     public Mono<HeldSegment> ahead(FetchRequest request) {
         return questions
                 .inTurn(repository -> repository
-                        .use(opened -> Mono.using(
+                        .useLately(opened -> Mono.using(
                                 HeldSegment.Receiver::new,
                                 memory -> questions
                                         .search(opened, request, memory::receive)
@@ -162,7 +162,7 @@ public final class WalFetcher {
         }
         return questions
                 .inTurn(repository -> repository
-                        .use(opened -> questions
+                        .useLately(opened -> questions
                                 .search(opened, request, found -> delivery.writeAhead(found, request))
                                 .deliverIfFound())
                         .onErrorResume(Exception.class, error -> Mono.empty()))

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.receive;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -47,7 +46,6 @@ record Primary(
         Lsn flushed,
         WalSegmentSize size,
         WalState state) {
-    private static final String UNKNOWN_SETTING = "42704";
 
     static boolean isStandby(PostgresConnection connection) {
         return "on".equals(connection.server().parameters().get("in_hot_standby"));
@@ -81,10 +79,11 @@ record Primary(
 
     /** The rows of encrypted tables are plain in the stream, also if the WAL itself is not encrypted. */
     private static WalState encryption(PostgresConnection connection) {
-        Optional<String> setting = awaitOptional(connection
-                .show("pg_tde.wal_encrypt")
-                .onErrorComplete(why -> why instanceof PostgresFailed refused
-                        && refused.sqlState().filter(UNKNOWN_SETTING::equals).isPresent()));
+        // A question for this setting alone would leave an error in the log of a server without pg_tde.
+        Optional<String> setting = await(connection.query("SHOW ALL")).rows().stream()
+                .filter(row -> "pg_tde.wal_encrypt".equals(row.text(0)))
+                .map(row -> String.valueOf(row.text(1)))
+                .findFirst();
         if (setting.isPresent() && connection.isReadableOnTheWay()) {
             throw new RefusedForSafety(
                     connection.server().where() + " has pg_tde, and would send its WAL unencrypted over the network",

@@ -9,8 +9,10 @@ import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.keys.FileIdentity;
 import io.tidemark.pipeline.keys.GenerationMaker;
+import io.tidemark.pipeline.keys.KeptKeyset;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.RecipientChoice;
@@ -35,9 +37,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** Counts the requests that archiving a segment needs: normally one put and three small gets, no list and no head. */
+/** Counts the requests that archiving a segment needs: one put and three small gets in a new process, and one put and one get in the daemon. */
 @Tag("slow")
 final class ArchivingCostTest {
     private final TestKey key = new TestKey("box", 1);
@@ -191,6 +197,59 @@ final class ArchivingCostTest {
         assertThat(a.taken())
                 .containsExactlyInAnyOrder(
                         "GET tidemark.json", "GET keys/00000001.json", "GET keys/00000002.json", "GET " + object);
+    }
+
+    private VirtualTimeScheduler keepKeyset() throws IOException {
+        VirtualTimeScheduler time = VirtualTimeScheduler.create();
+        bench.repositories.set(
+                0,
+                new ConfiguredRepository(
+                        "a",
+                        Requirement.REQUIRED,
+                        "a",
+                        access().openRemembered("a", Requirement.REQUIRED, a),
+                        Mono.just(a),
+                        new KeptKeyset(access(), time)));
+        push();
+        a.taken();
+        return time;
+    }
+
+    @Test
+    void keptKeyset_leavesTwoRequestsForAPush_andOneForAFetch() throws IOException {
+        keepKeyset();
+
+        String object = push();
+        assertThat(a.taken()).containsExactly("PUT " + object, "GET keys/00000001.json");
+        assertThat(bench.fetch(segment()).block()).isEqualTo(new Answer.Found("a"));
+        assertThat(a.taken()).containsExactly("GET " + object);
+    }
+
+    @Test
+    void keptKeyset_neverAcknowledgesAPutIntoAnEmptiedBucket_andNeverSaysAbsent() throws IOException {
+        keepKeyset();
+        List.copyOf(first.names()).forEach(first::uproot);
+
+        assertThat(bench.fetch(segment()).block()).isInstanceOf(Answer.InDoubt.class);
+        offer();
+        StepVerifier.create(bench.push(segment())).verifyError(StoreFailed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a minute", "a command on this host", "pruning"})
+    void keptKeyset_givesWayToARotation_after(String cause) throws IOException {
+        VirtualTimeScheduler time = keepKeyset();
+        rotate(first, 2);
+        switch (cause) {
+            case "a minute" -> time.advanceTimeBy(Duration.ofMinutes(1));
+            case "pruning" -> {
+                first.uproot("keys/00000001.json");
+                push();
+            }
+            default -> access().open("a", Requirement.REQUIRED, first).block().close();
+        }
+
+        requireSealedByThePrimary(push());
     }
 
     private static void requireNormal(RecordingStore store, int generation, String object) {

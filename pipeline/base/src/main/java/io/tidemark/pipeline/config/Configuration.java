@@ -46,7 +46,7 @@ public record Configuration(
         if (clusters.isEmpty()) {
             throw new UsageError(
                     "no cluster is configured",
-                    "name one in the configuration file, or with --set cluster.<name>.data-directory=DIR");
+                    "`tidemark setup` writes a configuration. Or name one in the configuration file, or with --set cluster.<name>.data-directory=DIR");
         }
         if (name == null) {
             if (defaultCluster != null) {

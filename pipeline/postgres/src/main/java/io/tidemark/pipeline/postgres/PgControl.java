@@ -112,6 +112,13 @@ public record PgControl(
                 in.getInt(at), in.getInt(at + 4), in.getInt(at + 8), in.getInt(at + 12), in.getInt(at + 16));
     }
 
+    /** Returns whether the server of a data directory last ran with {@code wal_level = minimal}. Blocks. */
+    public static boolean ranWithMinimalWal(Path dataDirectory) throws IOException {
+        ByteBuffer in =
+                ByteBuffer.wrap(Files.readAllBytes(dataDirectory.resolve(PATH))).order(ByteOrder.LITTLE_ENDIAN);
+        return in.getInt(Form.of(parse(in, PATH).version(), PATH).minRecoveryPoint + MAX_CONNECTIONS - 8) == 0;
+    }
+
     private static PgControl read(ByteBuffer in, int version, Form form) {
         return new PgControl(
                 in.getLong(0),

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.Detour;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.keys.GenerationProblem.Kind;
+import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreException;
 import java.nio.ByteBuffer;
@@ -43,7 +44,12 @@ final class GenerationReader {
     sealed interface Reading permits Valid, Invalid {}
 
     /** The generation is valid: it opens and has the right root. The receiver closes it. */
-    record Valid(Generation generation, SealingKeyset keyset, KeysetDerivations derivations, Identity identity)
+    record Valid(
+            ByteBuffer text,
+            Generation generation,
+            SealingKeyset keyset,
+            KeysetDerivations derivations,
+            Identity identity)
             implements Reading, AutoCloseable {
         @Override
         public void close() {
@@ -60,8 +66,16 @@ final class GenerationReader {
      * key is not available and no other key opens the generation.
      */
     Mono<Reading> read(int number) {
-        return parsed(number)
-                .<Reading>flatMap(this::open)
+        return read(number, ObjectNames.generation(number));
+    }
+
+    /** Does the same for a copy under another name. */
+    Mono<Reading> read(int number, ObjectName name) {
+        return read(number, bytes(number, name));
+    }
+
+    Mono<Reading> read(int number, Mono<ByteBuffer> stored) {
+        return stored.<Reading>flatMap(text -> open(text, parse(number, text.duplicate())))
                 .onErrorResume(Refused.class, refused -> Mono.just(new Invalid(refused.problem)));
     }
 
@@ -70,11 +84,11 @@ final class GenerationReader {
      * to this cluster.
      */
     Mono<Generation> parsed(int number) {
-        return bytes(number).map(text -> parse(number, text));
+        return bytes(number, ObjectNames.generation(number)).map(text -> parse(number, text));
     }
 
-    private Mono<ByteBuffer> bytes(int number) {
-        return SmallObject.read(store, ObjectNames.generation(number), MAX_BYTES)
+    private Mono<ByteBuffer> bytes(int number, ObjectName name) {
+        return SmallObject.read(store, name, MAX_BYTES)
                 .onErrorMap(IntegrityFailed.class, long_ -> refuse(number, Kind.DAMAGED, message(long_)))
                 .onErrorMap(
                         StoreException.class,
@@ -112,12 +126,12 @@ final class GenerationReader {
         return generation;
     }
 
-    private Mono<Valid> open(Generation generation) {
+    private Mono<Valid> open(ByteBuffer text, Generation generation) {
         List<Throwable> failures = new ArrayList<>();
         return Flux.fromIterable(identities)
                 .transform(inTurn(
                         identity -> identity.open(generation)
-                                .map(keyset -> checked(generation, keyset, identity))
+                                .map(keyset -> checked(text, generation, keyset, identity))
                                 .onErrorResume(failure -> {
                                     failures.add(failure);
                                     return Mono.empty();
@@ -127,7 +141,7 @@ final class GenerationReader {
                 .switchIfEmpty(Mono.defer(() -> Mono.error(verdict(generation.number(), failures))));
     }
 
-    private Valid checked(Generation generation, SealingKeyset keyset, Identity identity) {
+    private Valid checked(ByteBuffer text, Generation generation, SealingKeyset keyset, Identity identity) {
         KeysetDerivations derivations = keyset.derive(marker.cluster());
         try {
             if (root instanceof RootExpectation.Exactly exactly) {
@@ -139,7 +153,7 @@ final class GenerationReader {
                         "it can be decrypted with the " + identity.description()
                                 + ", for which anybody could have made it, and no root is configured to verify it");
             }
-            return new Valid(generation, keyset, derivations, identity);
+            return new Valid(text, generation, keyset, derivations, identity);
         } catch (RuntimeException refused) {
             derivations.close();
             keyset.close();

@@ -91,7 +91,7 @@ public final class GenerationStore {
                 .onErrorResume(IntegrityFailed.class, tooLong -> Mono.just(Outcome.TAKEN));
     }
 
-    private static byte[] array(ByteBuffer text) {
+    static byte[] array(ByteBuffer text) {
         byte[] bytes = new byte[text.remaining()];
         text.duplicate().get(bytes);
         return bytes;

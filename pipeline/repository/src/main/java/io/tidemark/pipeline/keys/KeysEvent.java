@@ -22,5 +22,11 @@ final class KeysEvent {
     static final EventKind OUTAGE_NOT_WRITTEN = new EventKind(
             "TM-KEY-011", Severity.WARN, "the outage of a repository cannot be remembered: each segment waits for it");
 
+    static final EventKind SPARE_NOT_STORED =
+            new EventKind("TM-KEY-012", Severity.WARN, "no fresh spare of the keyset could be stored");
+
+    static final EventKind SPARE_REFUSED =
+            new EventKind("TM-KEY-013", Severity.WARN, "a spare of the keyset cannot be used");
+
     private KeysEvent() {}
 }

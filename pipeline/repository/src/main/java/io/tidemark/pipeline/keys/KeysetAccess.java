@@ -18,6 +18,7 @@ import io.tidemark.pipeline.keys.GenerationReader.Invalid;
 import io.tidemark.pipeline.keys.GenerationReader.Reading;
 import io.tidemark.pipeline.keys.GenerationReader.Valid;
 import io.tidemark.sinks.ObjectStore;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -57,6 +58,14 @@ public final class KeysetAccess {
         return new KeysetAccess(identities, expected, memory, events);
     }
 
+    GenerationReader reader(ObjectStore store, RepositoryMarker marker) {
+        return new GenerationReader(store, marker, identities, root);
+    }
+
+    public KeysetSpares spares(ObjectStore store) {
+        return new KeysetSpares(this, store, memory, events);
+    }
+
     /** Returns the root that opened keysets must have. */
     public RootExpectation root() {
         return root;
@@ -73,7 +82,7 @@ public final class KeysetAccess {
                     "no key is configured that could decrypt the keyset of " + store.location(),
                     "name a key file with keys.provider.<name>.file, or the recovery key with keys.recovery-key"));
         }
-        GenerationReader reader = new GenerationReader(store, marker, identities, root);
+        GenerationReader reader = reader(store, marker);
         return Mono.zip(numbers(store), memory.recall(marker.cluster(), store.location()))
                 .flatMap(known ->
                         new Search(store, reader, known.getT1(), known.getT2().highest()).run())
@@ -95,9 +104,20 @@ public final class KeysetAccess {
                 .switchIfEmpty(Mono.defer(() -> open(store, marker)));
     }
 
+    /** Opens a generation that was read earlier; empty if this host has used a later one since, or if it is no longer valid. */
+    Mono<OpenedKeyset> openAgain(ObjectStore store, RepositoryMarker marker, int number, ByteBuffer text) {
+        return memory.recall(marker.cluster(), store.location())
+                .filter(known -> known.highest() == number)
+                .flatMap(known -> reader(store, marker).read(number, Mono.just(text)))
+                .ofType(Valid.class)
+                .map(valid -> new OpenedKeyset(valid, List.of(), number))
+                .doOnDiscard(Valid.class, Valid::close)
+                .doOnDiscard(OpenedKeyset.class, OpenedKeyset::close);
+    }
+
     /** Empty if the remembered generation cannot be used. The caller then searches all generations and reports the cause. */
     private Mono<OpenedKeyset> stillHighest(ObjectStore store, RepositoryMarker marker, int number) {
-        GenerationReader reader = new GenerationReader(store, marker, identities, root);
+        GenerationReader reader = reader(store, marker);
         return Mono.zip(
                         reader.read(number).ofType(Valid.class).onErrorComplete(),
                         GenerationStore.isFree(store, number + 1).filter(free -> free))
@@ -112,7 +132,7 @@ public final class KeysetAccess {
      * GenerationSearch.REACH} generations are read. Fails as {@link #open}, but not because of a single generation.
      */
     public Flux<GenerationStatus> survey(ObjectStore store, RepositoryMarker marker) {
-        GenerationReader reader = new GenerationReader(store, marker, identities, root);
+        GenerationReader reader = reader(store, marker);
         return numbers(store)
                 .flatMapIterable(numbers -> numbers)
                 .take(GenerationSearch.REACH)
@@ -239,8 +259,7 @@ public final class KeysetAccess {
             String where = "no keyset generation of " + store.location() + " can be used: ";
             if (offered == 0) {
                 return new IntegrityFailed(
-                        "no keyset generation is in keys/ of " + store.location(),
-                        "if the cluster has another repository, `tidemark init` copies them from there");
+                        "no keyset generation is in keys/ of " + store.location(), KeysetSpares.PUT_BACK);
             }
             for (GenerationProblem problem : problems) {
                 switch (problem.kind()) {
@@ -262,13 +281,16 @@ public final class KeysetAccess {
                         || problem.kind() == GenerationProblem.Kind.NOT_A_RECIPIENT) {
                     return new KeysFailed(
                             where + problem,
-                            "is this the key file of the cluster? `tidemark keys status` lists all problems");
+                            "is this the key file of the cluster? `tidemark keys status` lists all problems. If the newest generation was deleted, "
+                                    + KeysetSpares.PUT_BACK);
                 }
             }
-            return new IntegrityFailed(where
-                    + (problems.isEmpty()
-                            ? "too many were tried"
-                            : problems.get(0).toString()));
+            return new IntegrityFailed(
+                    where
+                            + (problems.isEmpty()
+                                    ? "too many were tried"
+                                    : problems.get(0).toString()),
+                    "move a damaged generation out of keys/. Then " + KeysetSpares.PUT_BACK);
         }
 
         private synchronized void end() {

@@ -5,6 +5,7 @@ import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.seal.SealingKey;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  * it.
  */
 public final class OpenedKeyset implements AutoCloseable {
+    private final ByteBuffer text;
     private final Generation generation;
     private final SealingKeyset keyset;
     private final KeysetDerivations derivations;
@@ -20,6 +22,7 @@ public final class OpenedKeyset implements AutoCloseable {
     private final int remembered;
 
     OpenedKeyset(GenerationReader.Valid valid, List<GenerationProblem> problems, int remembered) {
+        this.text = valid.text();
         this.generation = valid.generation();
         this.keyset = valid.keyset();
         this.derivations = valid.derivations();
@@ -82,5 +85,10 @@ public final class OpenedKeyset implements AutoCloseable {
     @Override
     public String toString() {
         return "OpenedKeyset[generation " + generation.number() + "]";
+    }
+
+    /** Returns the generation as it is stored. */
+    byte[] text() {
+        return GenerationStore.array(text);
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreException;
+import java.nio.ByteBuffer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
@@ -82,6 +83,17 @@ public final class RepositoryAccess {
                         .map(keyring -> repository(name, requirement, store, marker, keyring)));
     }
 
+    /** See {@link KeptKeyset}. */
+    Mono<Repository> openAgain(Repository old, int generation, ByteBuffer text) {
+        return keys.openAgain(old.store(), old.marker(), generation, text)
+                .map(keyset -> repository(
+                        old.name(),
+                        old.requirement(),
+                        old.store(),
+                        old.marker(),
+                        new RepositoryKeyring(keys, old.store(), old.marker(), keyset)));
+    }
+
     private Repository repository(
             String name, Requirement requirement, ObjectStore store, RepositoryMarker marker, Keyring keyring) {
         return new Repository(
@@ -106,11 +118,14 @@ public final class RepositoryAccess {
                         ObjectMissing.class,
                         missing -> RepositoryOrigin.<RepositoryMarker>refuseUnfinished(store)
                                 .onErrorComplete(StoreException.class)
-                                .switchIfEmpty(Mono.error(() -> new StoreFailed(
-                                        "no repository in " + store.location() + ": it has no tidemark.json",
-                                        "check that the place is right and mounted. The last part of its path is the cluster's name, as the recovery"
-                                                + " sheet has it. Only if the repository is new, `tidemark init` makes it",
-                                        missing))))
+                                .switchIfEmpty(KeysetSpares.hasAnyKeyset(store)
+                                        .flatMap(hasKeyset -> Mono.error(new StoreFailed(
+                                                "no repository in " + store.location() + ": it has no tidemark.json",
+                                                hasKeyset
+                                                        ? "its other objects are there, so something has deleted this one. `tidemark init`, with the same --set options, puts it back"
+                                                        : "check that the place is right and mounted. The last part of its path is the cluster's name, as the recovery"
+                                                                + " sheet has it. Only if the repository is new, `tidemark init` makes it",
+                                                missing)))))
                 .onErrorMap(
                         IllegalArgumentException.class,
                         refused -> new IntegrityFailed(

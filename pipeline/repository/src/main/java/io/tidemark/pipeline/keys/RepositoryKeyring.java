@@ -21,7 +21,9 @@ public final class RepositoryKeyring implements Keyring {
     /** Set by each refresh, which comes before any object is called foreign. */
     private volatile boolean newestIsClosed;
 
-    private RepositoryKeyring(KeysetAccess access, ObjectStore store, RepositoryMarker marker, OpenedKeyset first) {
+    private volatile boolean newestIsLost;
+
+    RepositoryKeyring(KeysetAccess access, ObjectStore store, RepositoryMarker marker, OpenedKeyset first) {
         this.access = access;
         this.store = store;
         this.marker = marker;
@@ -70,12 +72,15 @@ public final class RepositoryKeyring implements Keyring {
 
     @Override
     public boolean isComplete() {
-        return !newestIsClosed && current().remembered() <= generation();
+        return !newestIsClosed && !newestIsLost && current().remembered() <= generation();
     }
 
     @Override
     public Mono<SealingKeyset> refresh() {
-        return access.open(store, marker).map(this::take);
+        return access.open(store, marker)
+                .map(this::take)
+                .delayUntil(
+                        keyset -> access.spares(store).hasAbove(generation()).doOnNext(above -> newestIsLost = above));
     }
 
     @Override

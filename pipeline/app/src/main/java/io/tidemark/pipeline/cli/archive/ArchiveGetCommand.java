@@ -16,6 +16,7 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.daemon.fetch.Recoveries;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -281,6 +282,18 @@ public final class ArchiveGetCommand implements Verb {
             return Lsn.parse(text);
         } catch (IllegalArgumentException e) {
             throw new UsageError("--streamed '" + text + "', expected an LSN such as 16/B374D848", e);
+        }
+    }
+
+    /** Lets the daemon fetch this segment and the next ones into memory; see {@link EarlyDaemon}. */
+    public void announce(WalOperations operations, Origin origin, Recoveries recoveries) {
+        if (branch == null && !isSkipped()) {
+            recoveries.expect(
+                    origin,
+                    repositories,
+                    operations.fetcher(origin, repositories),
+                    WalSegmentName.parse(file),
+                    through == null ? null : WalSegmentName.parse(through));
         }
     }
 }

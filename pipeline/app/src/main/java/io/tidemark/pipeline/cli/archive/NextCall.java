@@ -57,7 +57,7 @@ final class NextCall {
                 || !launcherCall().matches()) {
             return Optional.empty();
         }
-        BackgroundStart daemon = daemon();
+        BackgroundStart daemon = daemon(context.options());
         daemon.start(configuration.daemon(), context.workingDirectory());
         return daemon.awaitAnswer(context.files()) ? HandOver.through(client(), arguments) : Optional.empty();
     }
@@ -71,21 +71,21 @@ final class NextCall {
     }
 
     private void startDaemon() {
-        BackgroundStart daemon = daemon();
+        BackgroundStart daemon = daemon(context.options());
         daemon.start(context.configuration().daemon(), context.workingDirectory());
         expectsDaemon = daemon.isOnItsWay();
     }
 
-    private BackgroundStart daemon() {
+    BackgroundStart daemon(GlobalOptions said) {
         return new BackgroundStart(
-                new BackgroundStart.Program(client(), context.installation().launcher(), options(context)),
+                new BackgroundStart.Program(client(), context.installation().launcher(), options(context, said)),
                 SocketPlace.allOfThisProcess(System.getenv()),
                 Path.of("/proc"),
                 context.clock(),
                 context.site().events());
     }
 
-    private Path client() {
+    Path client() {
         return context.installation().libraries().resolve("tidemark-client");
     }
 
@@ -119,8 +119,7 @@ final class NextCall {
      * Returns the options for the daemon. It works in another directory, so it gets the absolute path of the configuration
      * file.
      */
-    private static List<String> options(CommandContext context) {
-        GlobalOptions said = context.options();
+    private static List<String> options(CommandContext context, GlobalOptions said) {
         Map<String, String> environment = System.getenv();
         List<String> options = new ArrayList<>();
         if (said.config() != null || environment.containsKey("TIDEMARK_CONFIG")) {

@@ -15,11 +15,13 @@ import picocli.CommandLine.Option;
 /** The command {@code config}: shows the configuration in force, describes all settings, and writes a file to start from. */
 @Command(
         name = "config",
-        header = "Shows the configuration, or makes one from a template or another tool.",
+        header = "Shows or changes the configuration, or makes a new one.",
         description =
-                "Shows the effective configuration, the reference of settings or a template, or imports another tool's configuration.",
+                "Shows or changes the configuration, prints the reference of settings or a template, or imports another tool's configuration.",
         subcommands = {
             ConfigCommand.Show.class,
+            ConfigChange.SetCommand.class,
+            ConfigChange.UnsetCommand.class,
             ConfigCommand.Reference.class,
             ConfigCommand.Template.class,
             ConfigImportCommand.class

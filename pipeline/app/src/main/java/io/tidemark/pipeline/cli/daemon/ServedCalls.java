@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.daemon;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.cli.archive.ArchiveGetCommand;
 import io.tidemark.pipeline.cli.archive.ArchivePushCommand;
+import io.tidemark.pipeline.cli.archive.EarlyDaemon;
 import io.tidemark.pipeline.cli.archive.HandParser;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
@@ -22,6 +23,7 @@ import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
+import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Severity;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -30,6 +32,8 @@ import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
@@ -80,13 +84,16 @@ final class ServedCalls implements CallHandler {
                 yield served(now, call, push, null, fitting -> push(fitting, call, push, output));
             }
             case RESTORE_COMMAND -> {
-                Invocation get = HandParser.archiveGet(words);
+                List<String> early = call.arguments().stream()
+                        .dropWhile(word -> !word.equals(EarlyDaemon.FETCH_AHEAD))
+                        .toList();
+                Invocation get = HandParser.archiveGet(Arrays.copyOf(words, words.length - early.size()));
                 yield served(
                         now,
                         call,
                         get,
                         ((ArchiveGetCommand) get.verb()).asOf(),
-                        fitting -> get(fitting, call, get, output));
+                        fitting -> early.isEmpty() ? get(fitting, call, get, output) : fetchAhead(fitting, get, early));
             }
             case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER ->
                 declined("only archive-push and archive-get are answered");
@@ -170,5 +177,16 @@ final class ServedCalls implements CallHandler {
                         }))
                 .doOnNext(code -> tell(cluster, command.file(), options, hints(now, call, options), output))
                 .map(code -> new CallOutcome.Ended(Contract.RESTORE_COMMAND.number(code)));
+    }
+
+    private static Mono<CallOutcome> fetchAhead(Service now, Invocation invocation, List<String> early) {
+        ArchiveGetCommand command = (ArchiveGetCommand) invocation.verb();
+        command.announce(
+                new WalOperations(
+                        now.site(),
+                        now.configuration().cluster(invocation.options().cluster())),
+                EarlyDaemon.origin(command.destination(), early),
+                now.recoveries());
+        return Mono.just(new CallOutcome.Ended(ExitCode.DONE.number()));
     }
 }

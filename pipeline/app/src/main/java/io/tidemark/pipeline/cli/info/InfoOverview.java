@@ -55,7 +55,7 @@ final class InfoOverview {
                     .forEach(point -> lines.add(
                             "  point       " + point.time() + "  " + Printable.of(String.join("", point.names()))));
             lines.add("");
-            table(system.backups(), contents.notes()).forEach(line -> lines.add("  " + line.stripTrailing()));
+            table(system, contents.notes()).forEach(line -> lines.add("  " + line.stripTrailing()));
         }
         lines.add("");
         lines.add("Each backup restores alone. ADDED is what it did not share with earlier ones.");
@@ -80,17 +80,20 @@ final class InfoOverview {
                                 + " dead");
     }
 
-    private static List<String> table(List<Backup> backups, Map<BackupLabel, String> notes) {
+    private static List<String> table(Inventory system, Map<BackupLabel, String> notes) {
         TextTable table = new TextTable("BACKUP", "FINISHED", "TIMELINE", "ADDED", "NOTE");
-        for (Backup backup : backups) {
+        for (Backup backup : system.backups()) {
             Header header = backup.header();
-            if (backup.state() != State.REMOVED && backup.state() != State.ABANDONED) {
+            if (backup.state() != State.REMOVED && backup.state() != State.ABANDONED && !backup.onlyLendsPacks()) {
                 table.row(
                         backup.label().value(),
                         header == null ? "" : InfoStatus.time(header.stop().time()),
                         header == null ? "" : Long.toString(header.timeline().number()),
                         Amounts.size(backup.storedBytes()),
-                        Stream.of(note(backup), Printable.of(notes.getOrDefault(backup.label(), "")))
+                        Stream.of(
+                                        note(backup),
+                                        InfoText.badBlocks(system, backup),
+                                        Printable.of(notes.getOrDefault(backup.label(), "")))
                                 .filter(text -> !text.isEmpty())
                                 .collect(Collectors.joining("; ")));
             }

@@ -4,7 +4,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
@@ -123,7 +122,7 @@ record InfoReport(
                             .map(one -> OfTimeline.of(one, keys))
                             .toList(),
                     system.backups().stream()
-                            .map(one -> OfBackup.of(one, contents.notes().get(one.label()), system.damage(), keys))
+                            .map(one -> OfBackup.of(one, contents.notes().get(one.label()), system, keys))
                             .toList(),
                     contents.packs().get(system.system()),
                     ShownDamage.of(system.damage()),
@@ -228,12 +227,12 @@ record InfoReport(
             @Json.Inline @Nullable Extent extent,
             boolean held,
             boolean damaged,
+            @Json.IfPresent @Nullable Long badBlocks,
             @Json.IfPresent @Nullable String note,
             @Json.IfPresent @Nullable Instant expires,
             @Json.IfPresent @Message @Nullable String problem,
             @Json.IfPresent AuditReport.@Nullable OfBackup pgTde) {
-        static OfBackup of(
-                RootInfo.Backup one, @Nullable String note, KnownDamage damage, @Nullable AuditedSystem keys) {
+        static OfBackup of(RootInfo.Backup one, @Nullable String note, Inventory system, @Nullable AuditedSystem keys) {
             return new OfBackup(
                     one.label(),
                     one.state(),
@@ -241,7 +240,8 @@ record InfoReport(
                     one.storedBytes(),
                     Extent.of(one.header()),
                     one.held(),
-                    damage.affects(one.label()),
+                    system.damage().affects(one.label()),
+                    system.badBlocks(one.label()) == 0 ? null : system.badBlocks(one.label()),
                     note,
                     one.expiring() == null ? null : one.expiring().until(),
                     one.problem(),

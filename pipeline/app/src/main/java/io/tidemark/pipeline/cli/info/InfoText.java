@@ -160,7 +160,8 @@ final class InfoText {
             lines.add("    backup    none");
         }
         for (Backup backup : system.backups()) {
-            lines.add("    backup    " + text(backup) + (system.damage().affects(backup.label()) ? ", DAMAGED" : ""));
+            lines.add("    backup    " + text(system, backup)
+                    + (system.damage().affects(backup.label()) ? ", DAMAGED" : ""));
             Optional.ofNullable(notes.get(backup.label()))
                     .ifPresent(note -> lines.add("      note    " + Printable.of(note)));
         }
@@ -263,14 +264,21 @@ final class InfoText {
         }
     }
 
-    private static String text(Backup backup) {
+    private static String text(Inventory system, Backup backup) {
         String size = ", " + backup.packs() + (backup.packs() == 1 ? " pack, " : " packs, ")
                 + Amounts.size(backup.storedBytes());
         return switch (backup.state()) {
-            case COMPLETE -> backup.label() + "  " + text(backup.header()) + size + standing(backup);
+            case COMPLETE ->
+                backup.label() + "  " + text(backup.header()) + size + standing(backup)
+                        + ("  " + badBlocks(system, backup)).stripTrailing();
             case REMOVED -> backup.label() + "  removed, what is left of it is being deleted" + size;
             case ABANDONED -> backup.label() + "  abandoned" + size;
-            case UNFINISHED -> backup.label() + "  running, interrupted or failed: no manifest" + size;
+            case UNFINISHED ->
+                backup.label()
+                        + (backup.onlyLendsPacks()
+                                ? "  not in this repository: later backups share these packs"
+                                : "  running, interrupted or failed: no manifest")
+                        + size;
             case UNREADABLE ->
                 backup.label() + "  manifest cannot be read: " + Printable.of(String.valueOf(backup.problem()));
         };
@@ -318,5 +326,11 @@ final class InfoText {
         lines.add("  bad blocks  " + footer.badBlocks());
         lines.add("  last commit  " + (lastCommit == null ? "not known" : lastCommit));
         return lines;
+    }
+
+    /** Returns the mark of a backup that has found bad blocks; empty for another. */
+    static String badBlocks(Inventory system, Backup backup) {
+        long count = system.badBlocks(backup.label());
+        return count == 0 ? "" : "HAS " + Plural.of(count, "bad block");
     }
 }

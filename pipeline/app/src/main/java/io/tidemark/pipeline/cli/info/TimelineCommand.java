@@ -53,7 +53,7 @@ public final class TimelineCommand implements Verb {
     boolean json;
 
     @Option(
-            names = "--html",
+            names = {"--out", "--html"},
             arity = "0..1",
             fallbackValue = "-",
             paramLabel = "FILE",

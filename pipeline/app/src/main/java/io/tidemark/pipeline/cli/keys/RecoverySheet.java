@@ -3,11 +3,13 @@ package io.tidemark.pipeline.cli.keys;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the recovery sheet that {@code init} prints. It contains everything that a recovery needs, except for the keys
@@ -30,13 +33,27 @@ import java.util.regex.Pattern;
 public final class RecoverySheet {
     /** The settings that say where a repository is, and how its store is spoken to. */
     private static final Pattern PLACE = Pattern.compile(
-            ".*\\.(directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays|identity|client-id"
+            ".*\\.(required|directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays|identity|client-id"
                     + "|sftp\\.(host|port|user|path|fingerprint))");
 
     /** The settings that name the credentials for Azure or Google Cloud. No variable can stand in for them. */
     private static final Pattern CREDENTIALS = Pattern.compile(".*\\.(azure\\.key|azure\\.sas|gcs\\.credentials)");
 
     private RecoverySheet() {}
+
+    /** Prints the sheet, and records what it names. */
+    public static void print(InitReport report, CommandContext context) {
+        lines(report, context.effective()).forEach(context.console().out()::println);
+        record(report, context);
+    }
+
+    /** Lets {@code check} compare the site with this sheet from now on. */
+    public static void record(InitReport report, CommandContext context) {
+        new SheetOperation(context.site(), context.configuration().cluster(report.cluster()))
+                .recordPrinting()
+                .forEach(why -> context.console()
+                        .remark("check cannot tell when this sheet is out of date: " + Printable.of(why)));
+    }
 
     /** @param configuration says where the repositories are */
     public static List<String> lines(InitReport report, EffectiveConfiguration configuration) {
@@ -56,6 +73,7 @@ public final class RecoverySheet {
                     + made.outcome().name().toLowerCase(Locale.ROOT) + ")");
         }
         report.recipients().forEach(recipient -> lines.add("recipient     " + describe(recipient)));
+        SheetKeyServices.of(configuration, data).forEach(line -> lines.add(Printable.of(line)));
         lines.add("");
         Optional<RecoveryRecipient> recovery = report.recipients().stream()
                 .filter(RecoveryRecipient.class::isInstance)
@@ -78,6 +96,14 @@ public final class RecoverySheet {
                 .get(0)
                 .place();
         lines.addAll(restore(report, first.name(), place, configuration));
+        for (InitReport.Made other :
+                report.repositories().subList(1, report.repositories().size())) {
+            lines.add("");
+            lines.add("Repository " + other.name()
+                    + " may have newer data. Add these lines to each restore, after its first line.");
+            lines.add("If " + first.name() + " is lost, remove its lines, and add --repository " + other.name() + ".");
+            settingsOf(other.name(), configuration).forEach(setting -> lines.add(option(setting)));
+        }
         lines.add("");
         lines.addAll(withoutTidemark(report, place));
         return lines;
@@ -114,7 +140,9 @@ public final class RecoverySheet {
         lines.add("THE REAL CASE replaces the lost host"
                 + (place instanceof RepositoryPlace.Bucket ? ", after the same export" : "")
                 + ". The second command protects the new one.");
-        lines.add("On Debian, first remove the package's empty cluster: pg_dropcluster --stop VERSION main");
+        lines.add("On Debian, first remove the package's empty cluster:");
+        lines.add("  pg_dropcluster --stop " + debianCluster(data));
+        lines.add("Then:");
         lines.addAll(command(
                 "--to " + (data == null ? "/PATH/DATA" : Printable.of(ShellWord.of(data.toString()))) + " --take-over",
                 settings));
@@ -152,7 +180,7 @@ public final class RecoverySheet {
 
     private static List<String> command(String options, List<String> settings) {
         List<String> lines = new ArrayList<>(List.of("  tidemark restore --config /dev/null " + options + " \\"));
-        settings.forEach(setting -> lines.add("    --set " + Printable.of(ShellWord.of(setting)) + " \\"));
+        settings.forEach(setting -> lines.add(option(setting)));
         lines.add("    --set keys.recovery-key=/PATH/recovery.key");
         return lines;
     }
@@ -219,5 +247,17 @@ public final class RecoverySheet {
                     }
                 });
         return settings;
+    }
+
+    private static String option(String setting) {
+        return "    --set " + Printable.of(ShellWord.of(setting)) + " \\";
+    }
+
+    /** Returns the version and the name of the cluster that Debian's package makes. */
+    private static String debianCluster(@Nullable Path data) {
+        return (data != null && DataDirectorySystem.read(data).isPresent()
+                        ? Integer.toString(DataDirectorySystem.postgres(data))
+                        : "VERSION")
+                + " main";
     }
 }

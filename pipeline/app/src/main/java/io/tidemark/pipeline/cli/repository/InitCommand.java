@@ -85,10 +85,15 @@ public final class InitCommand implements Verb {
                     }
                     warnOfWeakKeyFiles(context);
                 });
+        warnOfLifecycle(context, init);
         if (json) {
             out.json(RecoverySheet.json(report));
+            // A script that runs init again has put nothing into the safe.
+            if (report.repositories().stream().allMatch(one -> one.outcome() == InitReport.Outcome.CREATED)) {
+                RecoverySheet.record(report, context);
+            }
         } else {
-            RecoverySheet.lines(report, context.effective()).forEach(out::println);
+            RecoverySheet.print(report, context);
             RecoverySheet.rootLines(report).forEach(out::println);
         }
         for (RepositorySettings repository : context.configuration().repositories(List.of())) {
@@ -118,5 +123,12 @@ public final class InitCommand implements Verb {
                 }
             }
         }
+    }
+
+    public static void warnOfLifecycle(CommandContext context, InitOperation init) {
+        init.lifecycleWarnings()
+                .forEach(rule -> context.console()
+                        .err()
+                        .println(Printable.of("tidemark: warning: " + rule.text() + "; " + rule.hint())));
     }
 }

@@ -177,7 +177,7 @@ public final class ReencryptCommand implements Verb {
         }
         if (report.state() == State.FINISHED || report.state() == State.EXPORTED) {
             out.println();
-            RecoverySheet.lines(report.sheet(), newSite.effective()).forEach(out::println);
+            RecoverySheet.print(report.sheet(), context.with(newSite));
             RecoverySheet.rootLines(report.sheet()).forEach(out::println);
         }
         next(report, newSite.hints(context.cluster().name())).forEach(out::println);

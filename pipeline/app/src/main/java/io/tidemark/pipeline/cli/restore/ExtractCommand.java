@@ -223,8 +223,10 @@ public final class ExtractCommand implements Verb {
                     case DATA_ONLY -> "to add the rows to the table: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
                     case CSV ->
                         !done.besides().firingTriggers().isEmpty()
+                                        || done.besides().mergesChildren()
                                 ? "to add the rows to the table, run this command again with --format sql --data-only and another --out;"
-                                        + " that script fires no trigger. This file has the encoding " + done.encoding()
+                                        + " that script fires no trigger, and puts each row into its own table. This file has the encoding "
+                                        + done.encoding()
                                 : "to add the rows to the table: " + psql + " -c "
                                         + ShellWord.of(TableExport.FOR_LOADING + " COPY " + table
                                                 + " FROM STDIN (FORMAT csv, HEADER, ENCODING "

@@ -8,12 +8,7 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -63,18 +58,7 @@ public final class PatroniCommand {
 
         /** Makes the parents of the data directory, as initdb and pg_basebackup do for Patroni's own methods. */
         RestoreCommand restore(CommandContext context) {
-            Path parent =
-                    context.workingDirectory().resolve(directory).normalize().getParent();
-            try {
-                if (parent != null && !Files.isDirectory(parent)) {
-                    Files.createDirectories(parent);
-                }
-            } catch (IOException e) {
-                throw new RefusedForSafety(
-                        "cannot make the directory '" + parent + "': " + SystemWords.of(e),
-                        "make it, and give it to the server's user",
-                        e);
-            }
+            ParentDirectories.of(context.workingDirectory().resolve(directory));
             RestoreCommand restore = new RestoreCommand();
             restore.isForPatroni = true;
             restore.asked.to = directory;

@@ -1,17 +1,20 @@
 package io.tidemark.pipeline.cli.restore;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.cli.archive.EarlyDaemon;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.GroupedOptions;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
+import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
@@ -24,7 +27,6 @@ import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.PlanReport;
-import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
 import io.tidemark.pipeline.restore.request.Note;
@@ -37,7 +39,6 @@ import io.tidemark.pipeline.restore.time.TimeReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ import picocli.CommandLine.Spec;
             "tidemark restore --to /srv/pg --standby --primary 'host=db1 user=replicator' --slot db2",
             "tidemark restore --to /srv/pg --name before-drop --tablespace-map /mnt/ts=/srv/ts"
         })
-public final class RestoreCommand implements Verb {
+public final class RestoreCommand implements Verb, GroupedOptions {
     @Mixin
     RestoreOptions asked = new RestoreOptions();
 
@@ -72,6 +73,9 @@ public final class RestoreCommand implements Verb {
 
     @Mixin
     StartOptions starting = new StartOptions();
+
+    @Mixin
+    OtherRepositories others = new OtherRepositories();
 
     /** The server that a standby will follow, if another program sets its {@code primary_conninfo}. */
     String leader = "";
@@ -133,6 +137,11 @@ public final class RestoreCommand implements Verb {
     private volatile boolean replaying;
 
     @Override
+    public List<Group> groups() {
+        return RestoreOptions.GROUPS;
+    }
+
+    @Override
     public String whatIsLeft() {
         if (replaying) {
             return ": the restore is complete, and the server continues its recovery. Its log says when it has reached the target";
@@ -144,11 +153,46 @@ public final class RestoreCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
-        if (takeOver) {
-            asked.takeOver(context.workingDirectory());
-            starting.start = true;
+        if (!takeOver) {
+            return restore(withOthers(context));
         }
+        asked.takeOver(context.workingDirectory());
+        starting.start = true;
+        CommandContext all = withOthers(context);
+        // Debian's pg_dropcluster removes the parent too.
+        ParentDirectories made = ParentDirectories.of(context.workingDirectory().resolve(requireNonNull(asked.to)));
+        try {
+            return restore(all);
+        } finally {
+            made.removeEmpty();
+        }
+    }
+
+    /** Looks for other repositories if the configuration comes from a recovery sheet. */
+    private CommandContext withOthers(CommandContext context) {
+        KeySettings keys = context.configuration().keys();
+        if (asOf.isGiven()
+                || !(takeOver || others.trust != null || keys.recipients().isEmpty() && keys.recoveryKey() != null)) {
+            return context;
+        }
+        return others.addTo(
+                context,
+                repositories,
+                root == null ? null : expectation(root),
+                asked.sameCluster && spec != null && !dryRun
+                        ? OtherRepositories.Use.PRODUCTION
+                        : OtherRepositories.Use.DRILL,
+                typed());
+    }
+
+    private OwnCommand typed() {
+        return spec == null
+                ? OwnCommand.NONE
+                : new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
+    }
+
+    private ExitCode restore(CommandContext context) {
+        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         RestoreRequest request = asked.request(
                 context.workingDirectory(), times, context.cluster().dataDirectory());
         request = request.typedAs(typed(request));
@@ -163,6 +207,7 @@ public final class RestoreCommand implements Verb {
                 asOf.apply(context, repositories),
                 expected,
                 creation.keysOf(request))) {
+            operation.onNotice(notice -> others.confirm(context, notice, typed()));
             TurningPoint point = statement == null
                     ? null
                     : operation.turningPoint(
@@ -209,7 +254,7 @@ public final class RestoreCommand implements Verb {
                                 null,
                                 null));
             } else {
-                print(plan, before, estimate, context.console().text());
+                text().print(plan, before, estimate, context.console().text());
                 Optional.ofNullable(signs).ifPresent(context.console().text()::println);
             }
         }
@@ -218,12 +263,9 @@ public final class RestoreCommand implements Verb {
 
     /** A time such as "2 hours ago" would be another one at the next try, so it is replaced by the moment that it means now. */
     private OwnCommand typed(RestoreRequest request) {
-        if (spec == null) {
-            return OwnCommand.NONE;
-        }
-        OwnCommand typed =
-                new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
-        return request.goal().target() instanceof RecoveryTarget.Time target
+        OwnCommand typed = typed();
+        return spec != null
+                        && request.goal().target() instanceof RecoveryTarget.Time target
                         && !String.valueOf(asked.target.time).matches("[0-9]{4}-.*")
                 ? typed.with(new OwnCommand.Option("--time", target.time().toString()))
                 : typed;
@@ -286,12 +328,12 @@ public final class RestoreCommand implements Verb {
             @Nullable TimeEstimate estimate) {
         if (before != null && !yes) {
             Output err = context.console().err();
-            print(plan, null, estimate, err);
+            text().print(plan, null, estimate, err);
             // printed last, because the question is about these lines
             before.lines(ZoneId.systemDefault()).forEach(line -> err.println(Printable.of(line)));
             awaitDone(Confirmation.at(context).ask("restore --before"));
         } else if (!json) {
-            print(plan, before, estimate, context.console().report(Weight.GOOD));
+            text().print(plan, before, estimate, context.console().report(Weight.GOOD));
         }
     }
 
@@ -305,16 +347,19 @@ public final class RestoreCommand implements Verb {
         ProgressLine progress = new ProgressLine(
                 "restore", context.console(), context.clock(), context.site().cpu());
         Instant begun = context.clock().instant();
+        if (start != null) {
+            EarlyDaemon.start(context, plan);
+        }
         Restore.Done done = progress.shownDuring(() -> operation.run(plan, progress, anew -> {
             if (!json) {
                 context.console().erase();
                 context.console().report(Weight.GOOD).println();
-                print(anew, null, null, context.console().report(Weight.GOOD));
+                text().print(anew, null, null, context.console().report(Weight.GOOD));
             }
         }));
         Duration took = Duration.between(begun, context.clock().instant());
         if (!json) {
-            showFiles(context, done, took);
+            text().showFiles(context, done, took);
         }
         if (takeOver) {
             new OldHost(context, done.plan()).requireStillSilent();
@@ -351,30 +396,6 @@ public final class RestoreCommand implements Verb {
         }
     }
 
-    private void print(
-            RestorePlan plan, @Nullable TurningPointText before, @Nullable TimeEstimate estimate, Output out) {
-        if (before != null) {
-            before.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
-        }
-        (verbose || dryRun
-                        ? PlanText.lines(plan, ZoneId.systemDefault())
-                        : PlanText.brief(plan, ZoneId.systemDefault()))
-                .forEach(line -> out.println(Printable.of(line)));
-        if (estimate != null) {
-            out.println(Printable.of(line(estimate)));
-        }
-    }
-
-    static String line(TimeEstimate estimate) {
-        if (estimate.rough()) {
-            return "time        not known: the last rehearsal had a very different amount of files or of WAL";
-        }
-        return "time        about " + Amounts.time(Duration.ofSeconds(estimate.seconds())) + ": files "
-                + Amounts.time(Duration.ofSeconds(estimate.fileSeconds())) + ", replay "
-                + Amounts.time(Duration.ofSeconds(estimate.replaySeconds())) + ", by the rehearsal of "
-                + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host();
-    }
-
     static RootExpectation expectation(String root) {
         try {
             return root.equals("unknown") ? RootExpectation.anything() : RootExpectation.exactly(root);
@@ -383,22 +404,11 @@ public final class RestoreCommand implements Verb {
         }
     }
 
-    private void showFiles(CommandContext context, Restore.Done done, Duration took) {
-        RestorePlan plan = done.plan();
-        double seconds = Math.max(took.toMillis(), 1) / 1000.0;
-        context.console()
-                .report(Weight.GOOD)
-                .println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
-                        + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
-        done.remarks().stream()
-                .filter(remark -> verbose || !remark.isRoutine())
-                .map(Note::text)
-                .distinct()
-                .forEach(remark ->
-                        context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
-    }
-
     private static StartCommand startCommand() {
         return new StartCommand(RestoreOptions.debian());
+    }
+
+    private RestoreText text() {
+        return new RestoreText(verbose || dryRun);
     }
 }

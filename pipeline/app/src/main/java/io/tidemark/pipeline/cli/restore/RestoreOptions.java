@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.cli.command.GroupedOptions;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
@@ -18,6 +19,22 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code restore}. {@link #request} turns them into a request, and refuses options that do not fit together. */
 final class RestoreOptions {
+    static final List<GroupedOptions.Group> GROUPS = List.of(
+            new GroupedOptions.Group("Common options", "to in-place time before start dry-run yes"),
+            new GroupedOptions.Group(
+                    "Other targets",
+                    "latest immediate name xid lsn since exclusive action at-least allow-invalid-database"),
+            new GroupedOptions.Group(
+                    "What is read", "backup repository timeline system-identifier branch repository-as-of database"),
+            new GroupedOptions.Group(
+                    "The restored server", "same-cluster with-config config-dir tablespace-map pg-bin port log"),
+            new GroupedOptions.Group(
+                    "Over an old cluster", "delta wal-from without-old-wal assume-stopped empty-other-databases"),
+            new GroupedOptions.Group("A standby", "standby primary slot"),
+            new GroupedOptions.Group("Disaster recovery", "take-over root trust-saved despite-notice"),
+            new GroupedOptions.Group(
+                    "Keys of pg_tde",
+                    "principal-key create-principal-key new-internal-keys cipher plain-wal change-providers allow-missing-keys"));
 
     @Option(
             names = "--to",

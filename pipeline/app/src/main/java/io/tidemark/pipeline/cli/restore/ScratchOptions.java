@@ -169,7 +169,7 @@ final class ScratchOptions {
                             + ", then "
                             + Amounts.size(plan.walBytes()) + " of WAL");
                     TimeEstimate.of(plan, context.clock().instant())
-                            .map(RestoreCommand::line)
+                            .map(RestoreText::line)
                             .map(Printable::of)
                             .ifPresent(out::println);
                 }

@@ -102,14 +102,24 @@ final class Adoption {
         admitThisHost(reachable);
         AdoptedInstallation taken = installation(trust);
         taken.write();
-        ExitCode end = steps(taken).finish(SetupSteps.Backup.ADOPTING);
-        rememberRecoveryKey(with(taken, found.opening()).configuration().keys());
+        ExitCode end;
+        try {
+            end = steps(taken).finish(SetupSteps.Backup.ADOPTING);
+        } finally {
+            rememberRecoveryKey(with(taken, found.opening()).configuration().keys());
+        }
         text.lacks(
                 taken,
                 new AdoptedInstallation(from, Trust.YES, Set.of()),
                 with(taken, List.of()).effective());
         if (from.recoveryKey() != null && end == ExitCode.DONE) {
-            SetupSteps.line(context, "then", "take the recovery key back to its safe. The recovery sheet stays valid");
+            SetupSteps.line(
+                    context,
+                    "then",
+                    "take the recovery key back to its safe. "
+                            + (leftOut.isEmpty() && trust == Trust.YES
+                                    ? "The recovery sheet stays valid"
+                                    : "`tidemark sheet` prints a new recovery sheet"));
         }
         return end;
     }

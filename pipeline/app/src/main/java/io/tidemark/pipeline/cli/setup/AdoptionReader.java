@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.setup;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.Repository;
@@ -142,7 +143,16 @@ final class AdoptionReader {
                 reading.configuration().repositories(List.of()).get(0);
         try (Repository repository = await(reading.site().open(cluster, first))) {
             SetupSteps.requireAdmitted(reading, first, server);
-            return NewestSettings.in(repository);
+            NewestSettings newest = NewestSettings.newer(null, repository);
+            for (RepositorySettings other : reading.configuration().repositories(List.of())) {
+                try (Repository opened = other.equals(first)
+                        ? null
+                        : awaitOptional(reading.site().open(cluster, other).onErrorComplete())
+                                .orElse(null)) {
+                    newest = opened == null ? newest : NewestSettings.newer(newest, opened);
+                }
+            }
+            return newest == null ? NewestSettings.in(repository) : newest;
         }
     }
 

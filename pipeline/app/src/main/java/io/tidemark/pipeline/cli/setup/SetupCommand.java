@@ -9,6 +9,7 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Confirmation;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
@@ -17,6 +18,7 @@ import io.tidemark.pipeline.extras.setup.RepositoryAddress;
 import io.tidemark.pipeline.extras.setup.WritablePlace;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.init.Initialise;
@@ -238,6 +240,19 @@ public final class SetupCommand implements Verb {
                 configured.effective(), configured.cluster().name(), given);
         changed.requireWritable();
         CommandContext context = SetupSteps.with(configured, changed.text(), List.of());
+        for (EffectiveConfiguration.Line line :
+                SetupSteps.with(configured, changed.text(), given).effective().lines()) {
+            if (context.effective().lines().stream()
+                            .noneMatch(saved -> saved.key().equals(line.key())
+                                    && saved.value().equals(line.value()))
+                    && line.origin().equals("--set")) {
+                SetupSteps.line(
+                        context,
+                        "NOT SAVED",
+                        ShownCommand.of("config", "set", line.key() + "=" + line.shown())
+                                        .line() + "    # setup leaves an existing file as it is");
+            }
+        }
         SetupSteps steps = new SetupSteps(context, server);
         boolean hasRepository = steps.hasRepository();
         if (hasRepository) {

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
+import io.tidemark.pipeline.cli.repository.InitCommand;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
@@ -27,6 +28,7 @@ import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.extras.adoption.RestoredServer;
 import io.tidemark.pipeline.extras.setup.ArchiveSettings;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
@@ -266,21 +268,30 @@ final class SetupSteps {
         InitOperation init = new InitOperation(context.site(), cluster);
         init.requirePlaces();
         repositoryDirectories().forEach(NewInstallation::makeDirectory);
-        return init.run(mode, recoveryKey, () -> {});
+        InitReport made = init.run(mode, recoveryKey, () -> {});
+        InitCommand.warnOfLifecycle(context, init);
+        return made;
     }
 
     void printSheet(InitReport made) {
         out.println();
-        RecoverySheet.lines(made, context.effective()).forEach(out::println);
+        RecoverySheet.print(made, context);
         out.println();
     }
 
     void printSheetIsOld() {
-        line("note", "a restore needs these settings too: `tidemark init` prints the recovery sheet again");
+        line("note", "a restore needs these settings too: `tidemark sheet` prints the recovery sheet again");
     }
 
     /** Lets the server archive. If it does so already, checks everything and takes the first backup. */
     ExitCode finish(Backup backup) {
+        if (backup == Backup.ADOPTING) {
+            inSession(session -> {
+                ArchiveSettings.reset(
+                        session, RestoredServer.in(server.dataDirectory()).recoverySettings());
+                return session;
+            });
+        }
         if (changesServer()) {
             inSession(session -> {
                 ArchiveSettings.apply(session, changes);

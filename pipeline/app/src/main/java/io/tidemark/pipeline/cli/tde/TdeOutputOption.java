@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /** The option for the place where decrypted or encrypted data is written. */
 final class TdeOutputOption {
     @Option(
-            names = "--output",
+            names = {"--out", "--output"},
             paramLabel = "FILE|-",
             description =
                     "A new file, which only its owner can read; - for standard output, which is the default. Nothing is "

@@ -43,4 +43,8 @@ public final class AsOfOption {
         context.site().readAsOf(moment);
         return buckets;
     }
+
+    public boolean isGiven() {
+        return time != null;
+    }
 }

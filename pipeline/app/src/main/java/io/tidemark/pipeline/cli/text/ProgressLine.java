@@ -144,10 +144,13 @@ public final class ProgressLine implements Progress {
         if (all > 0) {
             line.append(" of ").append(Amounts.size(all));
         }
-        line.append(", ").append(Amounts.rate(rate));
         Duration enough = now >= all / 10 ? ENOUGH_WITH_A_TENTH : ENOUGH_ALONE;
         double milliseconds =
                 all > now && measuredMillis >= enough.toMillis() ? left.of(all - now, stepsLeft(all - now)) : -1;
+        // Among many small files, the rate of bytes would contradict the time.
+        if (milliseconds < 0 || Math.abs(milliseconds / 1000 * rate - (all - now)) <= (all - now) / 3.0) {
+            line.append(", ").append(Amounts.rate(rate));
+        }
         if (milliseconds >= 0) {
             line.append(", ")
                     .append(Amounts.time(Duration.ofMillis((long) milliseconds + 500)))

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.daemon.ahead;
 
+import io.tidemark.pipeline.archive.request.Visibility;
 import io.tidemark.pipeline.postgres.pgwal.ReadyFiles;
 import io.tidemark.pipeline.stage.FileStamp;
 import java.io.IOException;
@@ -69,6 +70,7 @@ final class ArchiveLine implements Disposable {
         private final String name;
         private final FileStamp stamp;
         private final Sinks.Empty<Void> end = Sinks.empty();
+        private final Sinks.Empty<Void> visible = Sinks.empty();
         private final Disposable.Swap running = Disposables.swap();
         private State state = State.UNDER_WAY;
 
@@ -160,13 +162,17 @@ final class ArchiveLine implements Disposable {
     private Mono<Void> afterThoseBefore(String name) {
         List<Mono<Void>> before = passages.headMap(name).values().stream()
                 .filter(Passage::isUnderWay)
-                .map(passage -> passage.end.asMono())
+                .map(passage -> Mono.firstWithSignal(passage.end.asMono(), passage.visible.asMono()))
                 .toList();
         return before.isEmpty() ? Mono.empty() : Mono.when(before);
     }
 
     private void run(Passage passage, Path file, Mono<Void> turn) {
         passage.running.update(archiver.apply(file, turn)
+                .contextWrite(new Visibility(() -> {
+                            var unused = passage.visible.tryEmitEmpty();
+                        })
+                        .asContext())
                 .subscribe(nothing -> {}, failure -> ended(passage, failure), () -> ended(passage, null)));
     }
 

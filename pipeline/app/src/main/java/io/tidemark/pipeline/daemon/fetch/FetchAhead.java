@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -43,6 +44,9 @@ final class FetchAhead implements AutoCloseable {
 
     private static final long IDLE_SECONDS = 60;
 
+    /** How long the first segments wait for their server. */
+    private static final long RESTORE_MINUTES = 30;
+
     private final MemoryBudget memory;
     private final Scheduler timer;
     private final LatestCalls calls = new LatestCalls();
@@ -55,8 +59,11 @@ final class FetchAhead implements AutoCloseable {
     private @Nullable Asker asker;
 
     /**
-     * @param memory for segments that are fetched ahead, as far as nothing else needs it
-     * @param timer drops all segments after a minute without a call
+     * Everything that decides which content a segment has. What was fetched for one asker is not used for another.
+     *
+     * @param repositories that the calls name; empty for all
+     * @param through as in {@link FetchRequest}
+     * @param branch as in {@link FetchRequest}
      */
     private record Asker(
             Origin origin,
@@ -70,11 +77,8 @@ final class FetchAhead implements AutoCloseable {
     }
 
     /**
-     * Everything that decides which content a segment has. What was fetched for one asker is not used for another.
-     *
-     * @param repositories that the calls name; empty for all
-     * @param through as in {@link FetchRequest}
-     * @param branch as in {@link FetchRequest}
+     * @param memory for segments that are fetched ahead, as far as nothing else needs it
+     * @param timer drops all segments after a minute without a call
      */
     FetchAhead(MemoryBudget memory, Scheduler timer) {
         this.memory = memory;
@@ -100,6 +104,26 @@ final class FetchAhead implements AutoCloseable {
                         }
                     });
         });
+    }
+
+    /** See {@link Recoveries#expect}. */
+    void expect(
+            Origin origin,
+            List<String> repositories,
+            WalFetcher fetcher,
+            WalSegmentName first,
+            @Nullable WalSegmentName through) {
+        Asker expected = new Asker(origin, List.copyOf(repositories), through, ChosenBranch.none());
+        forget();
+        synchronized (this) {
+            asker = expected;
+            window.openAt(Stream.iterate(first, one -> one.next(origin.segmentSize()))
+                    .limit(Window.MOST)
+                    .map(List::of)
+                    .toList());
+        }
+        idle.update(timer.schedule(this::forget, RESTORE_MINUTES, TimeUnit.MINUTES));
+        fill(expected, fetcher);
     }
 
     private Mono<Answer> answer(Asker asker, WalFetcher fetcher, FetchRequest request, Admission admission) {

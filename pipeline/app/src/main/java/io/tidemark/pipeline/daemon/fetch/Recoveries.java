@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.daemon.fetch;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -38,6 +40,17 @@ public final class Recoveries implements Disposable {
             FetchAhead server = servers.computeIfAbsent(origin.directory(), any -> new FetchAhead(memory, timer));
             return server.fetch(origin, repositories, fetcher, request);
         });
+    }
+
+    /** Fetches the first segments of a recovery whose server has not started yet. */
+    public void expect(
+            Origin origin,
+            List<String> repositories,
+            WalFetcher fetcher,
+            WalSegmentName first,
+            @Nullable WalSegmentName through) {
+        servers.computeIfAbsent(origin.directory(), any -> new FetchAhead(memory, timer))
+                .expect(origin, repositories, fetcher, first, through);
     }
 
     /** Returns how many segments wait in memory. */

@@ -52,6 +52,12 @@ final class Window {
         return far;
     }
 
+    /** Begins with the full depth, for segments that a plan is known to need. */
+    void openAt(List<List<WalSegmentName>> first) {
+        depth = MOST;
+        wanted.addAll(first);
+    }
+
     /** Returns the name to fetch next. */
     Optional<WalSegmentName> next() {
         return wanted.stream().findFirst().map(names -> names.get(0));

@@ -36,9 +36,12 @@ final class ClusterWatch {
     /** A key server writes each request into its audit log. */
     private static final Duration KEYS = Duration.ofMinutes(1);
 
+    private static final Duration SHEET = Duration.ofMinutes(30);
+
     private final WatchedCluster cluster;
     private final Range range;
     private final Survey<Void> keys;
+    private final Survey<Observation.Reported> sheet;
     private final Survey<Observation.Unstored> unstored;
     private final ClusterCounts counts;
     private final WalFigures wal;
@@ -65,6 +68,7 @@ final class ClusterWatch {
         this.clock = clock;
         this.range = range;
         this.keys = new Survey<>(cluster.keys().subscribeOn(files), KEYS, clock);
+        this.sheet = new Survey<>(cluster.sheet(), SHEET, clock);
         this.unstored = new Survey<>(
                 Mono.defer(() -> cluster.unstored()
                                 .apply(standing(null, List.of()).repositories().stream()
@@ -133,6 +137,7 @@ final class ClusterWatch {
         }
         if (range == Range.EVERYTHING) {
             keys.askIfDue();
+            sheet.askIfDue();
         }
         if (repositories.stream()
                 .filter(watched -> watched.place().repository().requirement() == Requirement.REQUIRED)
@@ -144,6 +149,7 @@ final class ClusterWatch {
 
     void stop() {
         keys.stop();
+        sheet.stop();
         unstored.stop();
         if (directory != null) {
             directory.stop();
@@ -177,7 +183,8 @@ final class ClusterWatch {
                         : new Observation.Reported(Concern.KEY_UNAVAILABLE, "", asked.problem()),
                 commits.problem() == null
                         ? commits.answer()
-                        : new Observation.Unstored(Duration.ZERO, commits.problem()));
+                        : new Observation.Unstored(Duration.ZERO, commits.problem()),
+                sheet.last().answer());
     }
 
     private static Survey.Answer<Outlook> last(Watched watched) {

@@ -167,8 +167,8 @@ public final class HostMetrics implements StatusReport {
 
     /** Returns a page for people with the state of all clusters and what can be recovered. Never blocks. */
     String page() {
-        Standing standing = now();
-        return RecoveryPage.live(new StandingSection(standing)::write, maps.look(standing));
+        MapWatch.Page page = maps.look(now());
+        return RecoveryPage.live(new StandingSection(page.standing())::write, page.maps());
     }
 
     /** Starts all questions that are due. Never blocks. */

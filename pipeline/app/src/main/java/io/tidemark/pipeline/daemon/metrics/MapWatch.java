@@ -3,6 +3,13 @@ package io.tidemark.pipeline.daemon.metrics;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
@@ -34,7 +41,13 @@ final class MapWatch {
 
     private final List<Watched> repositories = new ArrayList<>();
 
-    private record Watched(String cluster, String repository, ClusterHints hints, Survey<RecoveryMap> survey) {
+    /** Both come from one listing. */
+    private record Reading(RecoveryMap map, Outlook outlook) {}
+
+    /** All that the page shows. */
+    record Page(Standing standing, List<RepositoryMap> maps) {}
+
+    private record Watched(String cluster, String repository, ClusterHints hints, Survey<Reading> survey) {
         /** The page shows the standing too, so both get the same rehearsal, and the same recovery window unless that of the map is newer. */
         private RecoveryMap current(RecoveryMap map, Standing standing) {
             for (Standing.Cluster own : standing.clusters()) {
@@ -66,24 +79,60 @@ final class MapWatch {
                     && map.damage().isEmpty()
                     && map.ownLanes()
                             .flatMap(lane -> lane.gaps().stream())
-                            .anyMatch(gap -> gap.cause() == RecoveryMap.Cause.DAMAGED
+                            .anyMatch(gap -> gap.cause() != RecoveryMap.Cause.MISSING
                                     && !from.isAfter(gap.from())
                                     && !until.isBefore(gap.until()));
         }
 
-        RepositoryMap last(Standing standing) {
-            Survey.Answer<RecoveryMap> last = survey.last();
-            boolean isFirst = last.answer() == null && last.problem() == null;
-            return new RepositoryMap(
-                    cluster,
-                    repository,
-                    hints,
-                    last.answer() == null ? null : current(last.answer(), standing),
-                    isFirst
-                            ? "The repository is being read for the first time. This page will show it soon."
-                            : last.problem() == null
-                                    ? null
-                                    : "The repository cannot be read now. tidemark daemon status says why.");
+        /** Adds this repository to a page. Where the two readings differ, the newer one counts for both parts. */
+        Standing addTo(Standing standing, List<RepositoryMap> maps) {
+            Survey.Answer<Reading> last = survey.last();
+            Reading reading = last.answer();
+            String problem = last.problem() == null
+                    ? null
+                    : "The repository cannot be read now. tidemark daemon status says why.";
+            if (reading == null) {
+                maps.add(new RepositoryMap(
+                        cluster,
+                        repository,
+                        hints,
+                        null,
+                        problem == null
+                                ? "The repository is being read for the first time. This page will show it soon."
+                                : problem));
+                return standing;
+            }
+            Standing newest = standing.with(
+                    cluster, repository, reading.outlook(), reading.map().at());
+            boolean isOutdated = problem == null
+                    && newest.clusters().stream()
+                            .filter(one -> one.name().equals(cluster))
+                            .flatMap(one -> one.repositories().stream())
+                            .anyMatch(one -> one.name().equals(repository)
+                                    && one.surveyed() != null
+                                    && one.surveyed().isAfter(reading.map().at())
+                                    && one.outlook() != null
+                                    && !backups(one.outlook()).equals(backups(reading.outlook())));
+            if (isOutdated) {
+                survey.askNow();
+                maps.add(
+                        new RepositoryMap(
+                                cluster,
+                                repository,
+                                hints,
+                                null,
+                                "The backups have changed, and the repository is being read again. This page will show it soon."));
+            } else {
+                maps.add(new RepositoryMap(cluster, repository, hints, current(reading.map(), newest), problem));
+            }
+            return newest;
+        }
+
+        private static List<BackupLabel> backups(Outlook outlook) {
+            return outlook.systems().stream()
+                    .flatMap(system -> system.keptBackups().stream())
+                    .map(ManifestLine.Header::label)
+                    .toList();
         }
     }
 
@@ -93,10 +142,10 @@ final class MapWatch {
             ClusterHints hints = ClusterHints.of(null, cluster.name(), clusters.size());
             for (Place place : cluster.places()) {
                 ConfiguredRepository repository = place.repository();
-                Mono<RecoveryMap> map = Mono.usingWhen(
+                Mono<Reading> map = Mono.usingWhen(
                                 repository.opening(),
-                                opened -> sequential(() -> RecoveryMapReader.recent(clock, SEGMENTS)
-                                        .of(opened, cluster.inUse().get().orElse(null))),
+                                opened -> sequential(
+                                        () -> read(opened, cluster.inUse().get().orElse(null), clock)),
                                 opened -> Mono.fromRunnable(opened::close))
                         .subscribeOn(files);
                 repositories.add(new Watched(
@@ -109,9 +158,21 @@ final class MapWatch {
     }
 
     /** Returns what is known now. If that is old, the repositories are read for the next call. Never blocks. */
-    List<RepositoryMap> look(Standing standing) {
+    Page look(Standing standing) {
         repositories.forEach(watched -> watched.survey().askIfDue());
-        return repositories.stream().map(watched -> watched.last(standing)).toList();
+        List<RepositoryMap> maps = new ArrayList<>();
+        Standing newest = standing;
+        for (Watched watched : repositories) {
+            newest = watched.addTo(newest, maps);
+        }
+        return new Page(newest, maps);
+    }
+
+    private static Reading read(Repository repository, @Nullable LocalSystem local, Clock clock) {
+        RootInfo info = RootInfo.of(repository);
+        return new Reading(
+                RecoveryMapReader.recent(clock, SEGMENTS).of(repository, info, local),
+                Outlook.of(repository.objects(), info.systems(), local, clock.instant(), any -> new BadRecordSearch()));
     }
 
     void stop() {

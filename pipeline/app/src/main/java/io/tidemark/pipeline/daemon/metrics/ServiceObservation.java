@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Puts what the service knows of a cluster into the form that {@link Health} judges. It reports nothing that it has not tried yet. */
@@ -19,7 +20,9 @@ final class ServiceObservation {
     private ServiceObservation() {}
 
     static Observation of(Standing standing, Standing.Cluster cluster) {
-        List<Reported> all = new ArrayList<>(Stream.ofNullable(cluster.keys()).toList());
+        List<Reported> all = new ArrayList<>(Stream.of(cluster.keys(), cluster.sheet())
+                .filter(Objects::nonNull)
+                .toList());
         Standing.Wal wal = cluster.wal();
         if (cluster.settings().dataDirectory() != null && (wal.problem() != null || wal.directory() != null)) {
             all.add(new Reported(

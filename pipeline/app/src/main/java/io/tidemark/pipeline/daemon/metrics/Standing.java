@@ -46,6 +46,7 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param schedule of its backups; null if it has none, or this process does not take backups
      * @param keys null if they were not asked for yet
      * @param unstored null if the RPO is not watched
+     * @param sheet null if it is not known what the last recovery sheet names
      */
     public record Cluster(
             ClusterSettings settings,
@@ -57,7 +58,8 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             List<Repository> repositories,
             Receiver receiver,
             Observation.@Nullable Reported keys,
-            Observation.@Nullable Unstored unstored) {
+            Observation.@Nullable Unstored unstored,
+            Observation.@Nullable Reported sheet) {
         public Cluster {
             failures = Map.copyOf(failures);
             jobs = List.copyOf(jobs);
@@ -66,6 +68,13 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
 
         public String name() {
             return settings.name();
+        }
+
+        private Cluster with(String repository, Outlook outlook, Instant read) {
+            List<Repository> all = repositories.stream()
+                    .map(one -> one.name().equals(repository) ? one.with(outlook, read) : one)
+                    .toList();
+            return new Cluster(settings, wal, failures, fetched, schedule, jobs, all, receiver, keys, unstored, sheet);
         }
 
         /** Returns the jobs, the backup included. */
@@ -172,6 +181,26 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             errors = Map.copyOf(errors);
         }
 
+        /** A single look may have asked fewer segments for damage than the repeated ones. */
+        private Repository with(Outlook other, Instant read) {
+            return surveyed != null && !read.isAfter(surveyed) || !other.isExamined()
+                    ? this
+                    : new Repository(
+                            name,
+                            requirement,
+                            files,
+                            bytes,
+                            bytesPerSecond,
+                            errors,
+                            lastArchived,
+                            lastError,
+                            read,
+                            problem,
+                            other,
+                            behind,
+                            freeBytes);
+        }
+
         public @Nullable RecoveryWindow span() {
             return outlook == null ? null : outlook.window();
         }
@@ -255,6 +284,18 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param name of the provider or repository that needs it
      */
     public record Expiry(String what, String name, Instant until) {}
+
+    /** Returns this standing with another look into a repository, if that is later than its own. */
+    Standing with(String cluster, String repository, Outlook outlook, Instant read) {
+        return new Standing(
+                at,
+                started,
+                memoryBytes,
+                clusters.stream()
+                        .map(one -> one.name().equals(cluster) ? one.with(repository, outlook, read) : one)
+                        .toList(),
+                expiries);
+    }
 
     public List<Finding> findings(Cluster cluster) {
         return Health.of(ServiceObservation.of(this, cluster));

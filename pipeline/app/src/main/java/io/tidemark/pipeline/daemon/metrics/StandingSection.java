@@ -4,13 +4,17 @@ import io.tidemark.pipeline.daemon.metrics.StandingText.Fact;
 import io.tidemark.pipeline.daemon.metrics.StandingText.Of;
 import io.tidemark.pipeline.daemon.metrics.StandingText.Tone;
 import io.tidemark.pipeline.inspect.page.Markup;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Writes a {@link Standing} into the page: first whether there are problems, then the lines of {@code daemon status}. */
 final class StandingSection {
     private final List<Fact> facts;
+    private final Instant at;
 
     StandingSection(Standing standing) {
+        this.at = standing.at();
         this.facts = new StandingText(standing, StandingText.Reader.ANYBODY).facts();
     }
 
@@ -26,6 +30,7 @@ final class StandingSection {
                         problems == 0 ? calm : problems == 1 ? "1 problem" : problems + " problems",
                         "class",
                         problems == 0 ? "state" : "state bad");
+        out.element("p", "As of " + at.truncatedTo(ChronoUnit.SECONDS));
         boolean open = false;
         for (Fact fact : facts) {
             boolean alone = fact.isTitle() || fact.of() == Of.HOST;

@@ -107,6 +107,13 @@ final class StandingText {
         facts.add(new Fact(Of.CLUSTER, "", "cluster " + cluster.name(), Tone.PLAIN));
         add(standing.findings(cluster));
         add("pg_wal", wal(cluster.wal()));
+        if (cluster.receiver() != Standing.Receiver.NONE) {
+            add(
+                    "streaming",
+                    cluster.receiver() == Standing.Receiver.STREAMING
+                            ? "WAL is stored as the server writes it"
+                            : "interrupted");
+        }
         if (!cluster.failures().isEmpty()) {
             add("failures", counts(cluster.failures()) + ": these files were tried again");
         }
@@ -142,7 +149,10 @@ final class StandingText {
                 .toList();
         if (!skipped.isEmpty()) {
             facts.add(new Fact(
-                    Of.CLUSTER, "skipped", String.join(", ", skipped), unread.isEmpty() ? Tone.PLAIN : Tone.DOUBT));
+                    Of.CLUSTER,
+                    "not tested",
+                    (unread.isEmpty() ? "nothing to look at here for the checks " : "") + String.join(", ", skipped),
+                    unread.isEmpty() ? Tone.PLAIN : Tone.DOUBT));
         }
     }
 

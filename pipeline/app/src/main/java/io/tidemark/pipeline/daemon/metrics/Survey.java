@@ -77,6 +77,14 @@ final class Survey<T> {
                 .subscribe();
     }
 
+    /** Does the same without waiting for the end of the pause. */
+    void askNow() {
+        synchronized (this) {
+            next = null;
+        }
+        askIfDue();
+    }
+
     private synchronized void answered(@Nullable T found) {
         Instant now = clock.instant();
         long took = asked == null ? 0 : Duration.between(asked, now).toNanos();

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.health.Observation;
@@ -10,6 +12,7 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
+import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -23,12 +26,14 @@ import reactor.core.publisher.Mono;
  *
  * @param inUse finds out which system runs as the cluster, and may block
  * @param keys fails if a key cannot be fetched
+ * @param sheet tells whether the last recovery sheet still fits
  * @param unstored looks for commits that none of these repositories has
  */
 public record WatchedCluster(
         ClusterSettings settings,
         Supplier<Optional<LocalSystem>> inUse,
         Mono<Void> keys,
+        Mono<Observation.Reported> sheet,
         Function<List<Observation.Repository>, Mono<Observation.Unstored>> unstored,
         List<Place> places) {
     public WatchedCluster {
@@ -40,6 +45,7 @@ public record WatchedCluster(
         this(
                 new ClusterSettings(name, null, null, null, null),
                 Optional::empty,
+                Mono.empty(),
                 Mono.empty(),
                 any -> Mono.empty(),
                 places);
@@ -57,6 +63,8 @@ public record WatchedCluster(
                         cluster,
                         () -> Optional.ofNullable(DataDirectorySystem.inUse(site, cluster)),
                         Mono.defer(() -> new KeyWatch(site, cluster).ask()),
+                        sequential(() -> new SheetOperation(site, cluster).standing())
+                                .flatMap(Mono::justOrEmpty),
                         seen -> new WalOperations(site, cluster).unstored(seen),
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->

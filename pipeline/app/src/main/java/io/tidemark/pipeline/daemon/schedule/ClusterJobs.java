@@ -5,6 +5,7 @@ import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.event.EventLog;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,10 @@ final class ClusterJobs {
                 known.follow(timetable, delaying, work.apply(kind));
             }
         }
+    }
+
+    void pauseUntil(Instant end) {
+        schedules.values().forEach(schedule -> schedule.pauseUntil(end));
     }
 
     /** Starts what is due and need not wait. */

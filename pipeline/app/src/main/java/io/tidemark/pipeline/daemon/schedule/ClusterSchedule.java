@@ -39,6 +39,7 @@ final class ClusterSchedule {
     private @Nullable Disposable running;
     private @Nullable Instant since;
     private Instant notBefore = Instant.MIN;
+    private Instant pausedUntil = Instant.MIN;
     /** All runs that were due until this time are done. */
     private Instant kept = Instant.MIN;
 
@@ -74,6 +75,11 @@ final class ClusterSchedule {
         kept = Instant.MIN;
     }
 
+    /** Lets no run begin before this time. What was due meanwhile runs once then. */
+    synchronized void pauseUntil(Instant end) {
+        pausedUntil = end;
+    }
+
     /** Starts the run that is due, if there is one. Blocks only to look at one file. */
     void look() {
         Supplier<Duration> asked;
@@ -93,7 +99,7 @@ final class ClusterSchedule {
         Disposable.Swap run = Disposables.swap();
         synchronized (this) {
             Instant time = clock.instant();
-            if (running != null || time.isBefore(notBefore)) {
+            if (running != null || time.isBefore(notBefore) || time.isBefore(pausedUntil)) {
                 return;
             }
             due = timetable.last(time.minus(delay)).stream()
@@ -211,7 +217,17 @@ final class ClusterSchedule {
                 .next(now.minus(delay))
                 .map(slot -> slot.due().plus(delay))
                 .orElse(null);
-        return new Standing.Schedule(next, since, lastTaken, taken, failures, lastFailure, waitingSince);
+        if (failuresInARow > 0 && notBefore.isAfter(now)) {
+            next = notBefore;
+        }
+        return new Standing.Schedule(
+                next != null && next.isBefore(pausedUntil) ? pausedUntil : next,
+                since,
+                lastTaken,
+                taken,
+                failures,
+                lastFailure,
+                waitingSince);
     }
 
     synchronized Standing.Job asJob() {

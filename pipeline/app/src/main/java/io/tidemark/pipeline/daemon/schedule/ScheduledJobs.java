@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.schedule;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
@@ -38,6 +40,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     /** A cluster keeps its log when the configuration changes, but its hints change when a second cluster is added. */
     private final Map<String, ClusterHints> hints = new ConcurrentHashMap<>();
 
+    private final Map<String, JobPause> pauses = new ConcurrentHashMap<>();
     private final JobProcesses jobs;
     private final Disposable looking;
 
@@ -78,6 +81,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private void follow(Site site, ClusterSettings cluster, EffectiveConfiguration.Text file) {
         String name = cluster.name();
         hints.put(name, site.hints(name));
+        pauses.put(name, JobPause.of(site, cluster));
         EventLog ofCluster = events.ofCluster(name);
         EventLog log = event -> ofCluster.report(event.with(hints.getOrDefault(name, ClusterHints.NONE)));
         Path data = cluster.dataDirectory();
@@ -107,7 +111,10 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     }
 
     private void look() {
-        schedules.values().forEach(ClusterJobs::look);
+        schedules.forEach((name, own) -> {
+            own.pauseUntil(requireNonNull(pauses.get(name)).end());
+            own.look();
+        });
     }
 
     @Override

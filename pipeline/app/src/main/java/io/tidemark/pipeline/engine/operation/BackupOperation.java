@@ -35,6 +35,7 @@ import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
@@ -43,6 +44,7 @@ import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
 import io.tidemark.pipeline.maintenance.repair.LockReport;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
+import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.pgwal.GivenUpWal;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.sinks.ObjectName;
@@ -218,6 +220,16 @@ public final class BackupOperation {
     }
 
     private DirectoryBackup stopped(Path source, Progress progress, String claim) {
+        try {
+            if (Files.isRegularFile(source.resolve(PgControl.PATH)) && PgControl.ranWithMinimalWal(source)) {
+                throw new RefusedForSafety(
+                        "the server in " + source
+                                + " last ran with wal_level = minimal, so PostgreSQL would refuse to recover from this backup",
+                        "start it once with wal_level = replica, and stop it again");
+            }
+        } catch (IOException unreadable) {
+            // The backup reports that.
+        }
         return new DirectoryBackup(parts(progress, claim), new Node(site.node(cluster, source)), cluster.configFiles());
     }
 
@@ -300,7 +312,7 @@ public final class BackupOperation {
                 .toList();
         books.stream()
                 .filter(one -> result.repositories().contains(one.repository().name()))
-                .forEach(one -> one.finish(site));
+                .forEach(one -> one.finish(site, cluster));
         return new Finished(result, expiry, locks);
     }
 

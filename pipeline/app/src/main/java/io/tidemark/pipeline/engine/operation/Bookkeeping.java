@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
@@ -67,8 +68,11 @@ final class Bookkeeping {
         updateIndex(site, PATIENCE_OF_EXPIRY);
     }
 
-    /** Updates the index unless an expiry has done that, and fills the reserve. */
-    void finish(Site site) {
+    /** Updates the index unless an expiry has done that, renews the spare of the keyset, and fills the reserve. */
+    void finish(Site site, ClusterSettings cluster) {
+        site.keysets(cluster)
+                .spares(repository.store())
+                .renew(repository, site.clock().instant());
         if (!isChanged) {
             updateIndex(site, INDEX_PATIENCE);
         }

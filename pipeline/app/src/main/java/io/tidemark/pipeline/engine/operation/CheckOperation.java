@@ -49,6 +49,7 @@ import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.kmip.KmipService;
@@ -99,7 +100,7 @@ public final class CheckOperation {
             Consumer<Finding> findings) {
         List<RepositorySettings> settings = site.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
-                settings.stream().map(this::repository).toList();
+                settings.stream().map(one -> repository(site, cluster, one)).toList();
         List<KmipService> keyServices = site.configuration().keys().providers().values().stream()
                 .filter(KeyProviderSettings.InKmip.class::isInstance)
                 .map(kmip -> site.kmip((KeyProviderSettings.InKmip) kmip))
@@ -228,6 +229,7 @@ public final class CheckOperation {
         Mono<LocalSystem> local = state.local().cache();
         Mono<SystemIdentifier> system = local.map(LocalSystem::system);
         run.add("keyset", new KeysetProbe(cluster, site.keysets(cluster), repositories));
+        run.add("sheet", report -> repositories.get(0).examine(report, new SheetOperation(site, cluster)::examine));
         run.add("system", new AdmissionProbe(local, repositories));
         run.add(
                 "restore",
@@ -278,7 +280,7 @@ public final class CheckOperation {
         }
     }
 
-    private CheckedRepository repository(RepositorySettings repository) {
+    public static CheckedRepository repository(Site site, ClusterSettings cluster, RepositorySettings repository) {
         ObjectStore store = site.store(cluster, repository);
         return CheckedRepository.of(
                 repository.name(),

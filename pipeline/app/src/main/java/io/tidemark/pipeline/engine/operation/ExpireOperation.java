@@ -69,7 +69,7 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
     private ExpiryReport withUpkeep(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
         ExpiryReport report = run(books, named, mode);
         if (!mode.isDryRun()) {
-            books.finish(site);
+            books.finish(site, cluster);
         }
         return report;
     }

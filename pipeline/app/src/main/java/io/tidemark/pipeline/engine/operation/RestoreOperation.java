@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
@@ -46,6 +47,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -66,6 +68,11 @@ public final class RestoreOperation implements AutoCloseable {
     private final KeptRanges ranges;
     private @Nullable List<Restore.Offer> offers;
     private SystemChoice.Stranger stranger = SystemChoice.Stranger.IGNORED;
+    private Consumer<String> noticeReader = notice -> {
+        throw new RefusedForSafety(
+                notice,
+                "configure the new repository. If you want the old data, `tidemark restore --despite-notice` restores it");
+    };
 
     /**
      * @param repositories to ask; empty for all
@@ -123,7 +130,40 @@ public final class RestoreOperation implements AutoCloseable {
     /** Returns how the request can be met. Writes nothing. */
     public RestorePlan plan(RestoreRequest request) {
         creation.requireOutside(request.destination().directory());
-        return creation.announcedIn(restore.plan(request, offers(), systemChoice()));
+        RestorePlan plan;
+        try {
+            plan = restore.plan(request, offers(), systemChoice());
+        } catch (RefusedForSafety refused) {
+            // A target may be out of reach only because the cluster has moved.
+            showNotices();
+            throw refused;
+        }
+        showNotices();
+        return creation.announcedIn(plan);
+    }
+
+    /** @param reader gets the notice if the cluster has left every repository that answers, and throws unless the restore may go on */
+    public void onNotice(Consumer<String> reader) {
+        noticeReader = reader;
+    }
+
+    private void showNotices() {
+        List<Optional<String>> notices =
+                opened.stream().flatMap(this::noticeIfKnown).toList();
+        if (!notices.isEmpty() && notices.stream().allMatch(Optional::isPresent)) {
+            noticeReader.accept(notices.get(0).orElseThrow());
+        }
+    }
+
+    private Stream<Optional<String>> noticeIfKnown(Repository repository) {
+        try {
+            return Stream.of(LeavingNotice.in(repository));
+        } catch (StoreException away) {
+            if (opened.size() == 1) {
+                throw away;
+            }
+            return Stream.empty();
+        }
     }
 
     /** Makes the data directory count as production in later plans, even if no repository knows it. */

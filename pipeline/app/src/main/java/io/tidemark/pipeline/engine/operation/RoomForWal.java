@@ -42,7 +42,7 @@ final class RoomForWal extends ForwardingStore {
     private record Begun(SystemIdentifier system, BackupLabel label) {}
 
     RoomForWal(Repository repository) {
-        super(repository.objects().store());
+        super(new SmallObjects(repository.objects().store()));
         this.repository = repository;
     }
 

@@ -22,7 +22,7 @@ final class StoredFaults {
                                 + "\" the locks of " + report.refusedCount()
                                 + " objects that kept backups need could not be extended: "
                                 + report.refused().get(0),
-                        "backups need an identity that may extend retention; `tidemark repair` tries again");
+                        "backups need an identity that may extend retention. If the bucket's default lock is COMPLIANCE, set object-lock.mode to compliance. `tidemark repair` tries again");
             }
         }
     }

@@ -255,11 +255,7 @@ public final class AdoptedInstallation {
     public Map<String, String> missing() {
         Map<String, String> missing = new LinkedHashMap<>();
         sensitive.forEach((key, value) -> {
-            Object named = Settings.of(Setting.split(key))
-                    .orElseThrow()
-                    .type()
-                    .parse(value)
-                    .orElseThrow();
+            Object named = OfferedSettings.parsed(key, value);
             if (named instanceof SecretReference.OfEnvironment variable) {
                 if (!from.environment().containsKey(variable.name())) {
                     missing.put(key, "the variable " + variable.name());

@@ -95,11 +95,7 @@ public final class OfferedSettings {
         if (isServer(partOf(key)) && !hasAnyOf(given, partOf(key))) {
             return false;
         }
-        Object parsed = Settings.of(Setting.split(key))
-                .orElseThrow()
-                .type()
-                .parse(value)
-                .orElseThrow();
+        Object parsed = parsed(key, value);
         return ONLY_A_NAME.matcher(key).matches()
                 || Stream.of(
                                 Duration.class,
@@ -142,5 +138,10 @@ public final class OfferedSettings {
     /** Returns the keys of settings that this version does not know, or whose values it refuses. */
     public List<String> unusable() {
         return List.copyOf(unusable);
+    }
+
+    /** Returns the value of a valid setting. */
+    static Object parsed(String key, String value) {
+        return Settings.of(Setting.split(key)).orElseThrow().type().parse(value).orElseThrow();
     }
 }

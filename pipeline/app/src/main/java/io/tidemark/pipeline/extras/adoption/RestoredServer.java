@@ -93,4 +93,17 @@ public record RestoredServer(Path dataDirectory, String autoConf) {
                 .mapToObj(words::get)
                 .toList();
     }
+
+    /** Returns the names of the settings that a restore has left for its recovery. A standby that is copied from this server would get them. */
+    public List<String> recoverySettings() {
+        return cluster().isEmpty()
+                ? List.of()
+                : autoConf.lines()
+                        .map(AutoConf::name)
+                        .filter(
+                                name -> name.matches(
+                                        "restore_command|archive_cleanup_command|recovery_(target[a-z_]*|end_command|min_apply_delay)"))
+                        .distinct()
+                        .toList();
+    }
 }

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.postgres.ServerSigns;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -182,5 +183,11 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
         changes.forEach((name, value) -> awaitDone(session.query("ALTER SYSTEM SET " + name + " = E'"
                 + value.replace("\\", "\\\\").replace("'", "''") + "'")));
         awaitDone(session.query("SELECT pg_catalog.pg_reload_conf()"));
+    }
+
+    /** Removes settings from postgresql.auto.conf, and reloads. */
+    public static void reset(PostgresConnection session, List<String> names) {
+        names.forEach(name -> awaitDone(session.query("ALTER SYSTEM RESET " + name)));
+        apply(session, Map.of());
     }
 }

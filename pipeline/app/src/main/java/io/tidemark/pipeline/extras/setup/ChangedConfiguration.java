@@ -8,6 +8,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.stage.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,7 @@ public final class ChangedConfiguration {
             } else if (parts.length < 2 || !has(parts[0], parts[1])) {
                 throw new UsageError(
                         "setup changes only the settings of cluster " + cluster + ", and not " + parts[0],
-                        "change that one in " + before.file().name());
+                        "change that one with " + ShownCommand.of("config", "set", assignment));
             }
         }
     }
@@ -113,7 +114,7 @@ public final class ChangedConfiguration {
         if (!ConfigurationReader.readFile(file.toString(), Map.of(), file)
                 .content()
                 .equals(before.content())) {
-            throw new RefusedForSafety(file + " was changed while setup ran", "run the command again");
+            throw new RefusedForSafety(file + " was changed while this command ran", "run the command again");
         }
         try {
             SmallFile.replace(file, after.content().getBytes(StandardCharsets.UTF_8));

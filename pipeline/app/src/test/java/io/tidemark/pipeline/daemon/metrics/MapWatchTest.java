@@ -58,7 +58,11 @@ final class MapWatchTest {
     private static void awaitMap(MapWatch watch) {
         assertThat(Flux.interval(Duration.ofMillis(10))
                         .onBackpressureDrop()
-                        .any(tick -> watch.look(Standings.of(List.of())).get(0).map() != null)
+                        .any(tick -> watch.look(Standings.of(List.of()))
+                                        .maps()
+                                        .get(0)
+                                        .map()
+                                != null)
                         .block(Duration.ofMinutes(1)))
                 .isTrue();
     }
@@ -81,7 +85,7 @@ final class MapWatchTest {
         assertThat(opened).hasValue(0);
 
         for (int i = 0; i < 100; i++) {
-            assertThat(watch.look(Standings.of(List.of())))
+            assertThat(watch.look(Standings.of(List.of())).maps())
                     .singleElement()
                     .extracting(RepositoryMap::cluster)
                     .isEqualTo("shop");
@@ -89,12 +93,12 @@ final class MapWatchTest {
         assertThat(opened).hasValue(1);
 
         // The repository is read on another thread, and is not asked again before that has ended.
-        while (String.valueOf(watch.look(Standings.of(List.of())).get(0).problem())
+        while (String.valueOf(watch.look(Standings.of(List.of())).maps().get(0).problem())
                 .contains("for the first time")) {
             Thread.yield();
         }
         now = now.plus(Duration.ofMinutes(2));
-        assertThat(watch.look(Standings.of(List.of()))).hasSize(1);
+        assertThat(watch.look(Standings.of(List.of())).maps()).hasSize(1);
         assertThat(opened).hasValue(2);
     }
 
@@ -104,7 +108,7 @@ final class MapWatchTest {
         awaitMap(watch);
 
         now = now.plus(Duration.ofMinutes(14));
-        assertThat(watch.look(Standings.of(List.of()))).hasSize(1);
+        assertThat(watch.look(Standings.of(List.of())).maps()).hasSize(1);
 
         assertThat(opened).hasValue(1);
     }
@@ -118,7 +122,7 @@ final class MapWatchTest {
                 clock,
                 Schedulers.immediate());
 
-        assertThat(watch.look(Standings.of(List.of()))).singleElement().satisfies(map -> {
+        assertThat(watch.look(Standings.of(List.of())).maps()).singleElement().satisfies(map -> {
             assertThat(map.map()).isNull();
             assertThat(map.problem()).contains("is being read for the first time");
         });
@@ -127,57 +131,65 @@ final class MapWatchTest {
 
     @Test
     void map_showsTheWindowOfTheStanding_howeverOldItsOwnReadingIs() {
+        now = NOW.minus(Duration.ofDays(1));
         MapWatch watch = watch(null);
         awaitMap(watch);
         Standing.Repository nas = Standings.repository("nas", Requirement.REQUIRED, null, -1);
-        Standing.Cluster main = Standings.whole().clusters().get(0);
-        Standing standing = new Standing(
-                NOW,
-                NOW,
-                0,
-                List.of(new Standing.Cluster(
-                        new ClusterSettings("shop", null, null, null, null),
-                        main.wal(),
-                        Map.of(),
-                        0,
-                        null,
-                        List.of(),
-                        List.of(nas),
-                        main.receiver(),
-                        null,
-                        null)),
-                List.of());
+        Standing standing = standing(List.of(), null);
 
-        assertThat(watch.look(standing).get(0).map().newest())
+        assertThat(watch.look(standing).maps().get(0).map().newest())
                 .contains(new RecoveryMap.Span(nas.span().from(), nas.span().until()));
     }
 
     @Test
     void scheduledRehearsalThatHasFailed_hidesAnOlderOneThatHasPassed() {
+        now = NOW.minus(Duration.ofDays(1));
         MapWatch watch = watch(null);
         awaitMap(watch);
-        Standing.Cluster main = Standings.whole().clusters().get(0);
-        Standing standing = new Standing(
+        Standing standing = standing(
+                List.of(new Standing.Job("rehearse", "rehearsal", Standings.SCHEDULE, NOW)),
+                "sftp://nas.example:22 is away");
+
+        assertThat(watch.look(standing).maps().get(0).map().rehearsals().last().passed())
+                .isFalse();
+        assertThat(RecoveryPage.live(
+                        new StandingSection(standing)::write,
+                        watch.look(standing).maps()))
+                .contains("FAILED")
+                .doesNotContain("passed", "nas.example");
+    }
+
+    @Test
+    void topOfThePage_showsTheReadingOfTheMap_ifThatIsNewer() {
+        now = NOW.plus(Duration.ofMinutes(4));
+        MapWatch watch = watch(null);
+        awaitMap(watch);
+
+        MapWatch.Page page = watch.look(standing(List.of(), null));
+
+        assertThat(RecoveryPage.live(new StandingSection(page.standing())::write, page.maps()))
+                .contains("[no-backup]", "As of ", "streaming")
+                .doesNotContain("skipped");
+        assertThat(page.maps().get(0).map().newest()).isEmpty();
+    }
+
+    private static Standing standing(List<Standing.Job> jobs, @Nullable String problem) {
+        return new Standing(
                 NOW,
                 NOW,
                 0,
                 List.of(new Standing.Cluster(
                         new ClusterSettings("shop", null, null, null, null),
-                        main.wal(),
+                        Standings.whole().clusters().get(0).wal(),
                         Map.of(),
                         0,
                         null,
-                        List.of(new Standing.Job("rehearse", "rehearsal", Standings.SCHEDULE, NOW)),
-                        List.of(Standings.repository("nas", Requirement.REQUIRED, "sftp://nas.example:22 is away", -1)),
-                        main.receiver(),
+                        jobs,
+                        List.of(Standings.repository("nas", Requirement.REQUIRED, problem, -1)),
+                        Standing.Receiver.STREAMING,
+                        null,
                         null,
                         null)),
                 List.of());
-
-        assertThat(watch.look(standing).get(0).map().rehearsals().last().passed())
-                .isFalse();
-        assertThat(RecoveryPage.live(new StandingSection(standing)::write, watch.look(standing)))
-                .contains("FAILED")
-                .doesNotContain("passed", "nas.example");
     }
 }

@@ -36,6 +36,7 @@ public record ServiceView(Standing standing, String metrics, String page) {
         // The RPO is not watched on a standby.
         WalDirectory wal = cluster.wal().directory();
         return cluster.keys() != null
+                && (cluster.sheet() != null || cluster.repositories().get(0).problem() != null)
                 && (cluster.unstored() != null || (wal != null && wal.promotion() != null))
                 && (wal != null || cluster.wal().problem() != null)
                 && cluster.repositories().stream().allMatch(one -> one.surveyed() != null || one.problem() != null);
@@ -89,7 +90,8 @@ public record ServiceView(Standing standing, String metrics, String page) {
                                 .toList(),
                         one.receiver(),
                         one.keys(),
-                        one.unstored())),
+                        one.unstored(),
+                        one.sheet())),
                 List.of(new Standing.Expiry("authority", "kms", all.at().plus(certificate))));
     }
 }

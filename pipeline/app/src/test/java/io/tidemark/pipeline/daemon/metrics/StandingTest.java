@@ -60,6 +60,7 @@ final class StandingTest {
                 one.repositories(),
                 one.receiver(),
                 null,
+                null,
                 null);
         Standing both = new Standing(Standings.NOW, Standings.NOW, 0, List.of(one, other), List.of());
 

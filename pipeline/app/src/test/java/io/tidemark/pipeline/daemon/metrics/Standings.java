@@ -80,6 +80,7 @@ final class Standings {
                 repositories,
                 Standing.Receiver.STREAMING,
                 null,
+                null,
                 null);
         return new Standing(
                 NOW,
@@ -103,6 +104,7 @@ final class Standings {
                 0,
                 null,
                 0,
+                List.of(),
                 List.of());
         return new Standing.Repository(
                 name,

@@ -113,6 +113,7 @@ final class CourierTest {
                 damaged,
                 null,
                 0,
+                List.of(),
                 List.of());
         Standing.Repository repository = new Standing.Repository(
                 "local",
@@ -153,6 +154,7 @@ final class CourierTest {
                         List.of(),
                         List.of(repository),
                         Standing.Receiver.NONE,
+                        null,
                         null,
                         null)),
                 expiries);

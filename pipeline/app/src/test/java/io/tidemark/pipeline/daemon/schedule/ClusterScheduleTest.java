@@ -15,6 +15,7 @@ import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.StoreFailed;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -288,5 +290,28 @@ final class ClusterScheduleTest {
         assertThat(events).containsExactly("TM-SCH-002", "TM-SCH-011");
         assertThat(jobs.backups().lastFailure()).isNull();
         assertThat(jobs.others().get(0).schedule().lastFailure().message()).isEqualTo("a pack is missing");
+    }
+
+    @Test
+    void pause_holdsBackWhatIsDue_untilItsEnd(@TempDir Path directory) {
+        ClusterSchedule schedule = schedule(Duration.ZERO);
+        JobPause pause = new JobPause(directory.resolve("pause"));
+        pause.endAt(Instant.parse("2026-12-25T06:00:00Z"));
+        schedule.pauseUntil(pause.end());
+        assertThat(schedule.standing().next()).isEqualTo("2026-12-25T06:00:00Z");
+
+        pass(schedule, Duration.ofDays(2));
+
+        assertThat(begun).containsExactly("2026-12-25T06:00:00Z", "2026-12-26T02:30:00Z");
+    }
+
+    @Test
+    void nextTime_afterAFailure_isThatOfTheNextTry() {
+        answer = Mono.error(new StoreFailed("away"));
+        ClusterSchedule schedule = schedule(Duration.ZERO);
+
+        pass(schedule, Duration.ofMinutes(1));
+
+        assertThat(schedule.standing().next()).isEqualTo("2026-12-24T12:05:00Z");
     }
 }

@@ -31,8 +31,7 @@ public final class ConfigurationEdit {
         if (settings.isEmpty()) {
             return file;
         }
-        String text = file.content().indexOf('\t') < 0 ? file.content() : Tabs.asBlanks(file.content());
-        text = text.endsWith("\n") ? text : text + "\n";
+        String text = tidy(file);
         Map<String, String> expected = values(text);
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             Optional<Node> root = new Compose(LoadSettings.builder().build()).composeString(text);
@@ -54,6 +53,84 @@ public final class ConfigurationEdit {
         return new EffectiveConfiguration.Text(file.name(), text);
     }
 
+    /**
+     * Removes a setting, a group or an item of a list. Returns the same text if it has none of that name.
+     *
+     * @throws RefusedForSafety if the new text would not have exactly this change
+     */
+    public static EffectiveConfiguration.Text without(EffectiveConfiguration.Text file, String key) {
+        String text = tidy(file);
+        Map<String, String> expected = values(text);
+        if (!expected.keySet().removeIf(one -> (one + ".").startsWith(key + "."))) {
+            return file;
+        }
+        String changed = new ConfigurationEdit(text)
+                .remove(
+                        new Compose(LoadSettings.builder().build())
+                                .composeString(text)
+                                .orElseThrow(),
+                        Setting.split(key),
+                        0)
+                .orElse("");
+        if (!unnumbered(values(changed)).equals(unnumbered(expected))) {
+            throw new RefusedForSafety(
+                    "cannot remove " + key + " from " + file.name() + " without changing something else",
+                    "remove it there yourself");
+        }
+        return new EffectiveConfiguration.Text(file.name(), changed);
+    }
+
+    private static List<String> unnumbered(Map<String, String> values) {
+        return values.entrySet().stream()
+                .map(one -> one.getKey().replaceAll("\\.[0-9]+\\b", "") + "=" + one.getValue())
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the new text; empty if nothing would be left of this node, so that its parent removes it. */
+    private Optional<String> remove(Node node, List<String> key, int depth) {
+        if (depth == key.size() || !(node instanceof CollectionNode<?> group)) {
+            return Optional.empty();
+        }
+        for (int i = 0; i < group.getValue().size(); i++) {
+            Object item = group.getValue().get(i);
+            Node first = item instanceof NodeTuple entry ? entry.getKeyNode() : (Node) item;
+            Node value = item instanceof NodeTuple entry ? entry.getValueNode() : first;
+            if (key.get(depth)
+                    .equals(
+                            item instanceof NodeTuple && first instanceof ScalarNode name
+                                    ? name.getValue()
+                                    : Integer.toString(i))) {
+                return remove(value, key, depth + 1).or(() -> {
+                    if (group.getValue().size() > 1) {
+                        return Optional.of(cut(group, offset(first.getStartMark()), endOfLastValue(value)));
+                    }
+                    // A cluster exists even without settings.
+                    return depth == 2 && key.get(0).equals("cluster")
+                            ? Optional.of(replaced(offset(group.getStartMark()), endOfLastValue(group), "{}"))
+                            : Optional.empty();
+                });
+            }
+        }
+        return Optional.of(text);
+    }
+
+    private String cut(CollectionNode<?> group, int start, int end) {
+        if (group.getFlowStyle() != FlowStyle.FLOW) {
+            return replaced(text.lastIndexOf('\n', start) + 1, text.indexOf('\n', end - 1) + 1, "");
+        }
+        String after = text.substring(end).replaceFirst("^\\s*, *", "");
+        return (after.length() < text.length() - end
+                        ? text.substring(0, start)
+                        : text.substring(0, start).replaceFirst(",\\s*\\z", ""))
+                + after;
+    }
+
+    private static String tidy(EffectiveConfiguration.Text file) {
+        String text = file.content().indexOf('\t') < 0 ? file.content() : Tabs.asBlanks(file.content());
+        return text.endsWith("\n") ? text : text + "\n";
+    }
+
     private static Map<String, String> values(String text) {
         Faults faults = new Faults();
         Map<String, String> values = new HashMap<>();
@@ -65,8 +142,8 @@ public final class ConfigurationEdit {
 
     private String set(Node node, List<String> key, String value) {
         int start = offset(node.getStartMark());
-        if (node instanceof SequenceNode list && key.size() == 1 && isNumber(key.get(0))) {
-            return setItem(list, Integer.parseInt(key.get(0)), value);
+        if (node instanceof SequenceNode list && !key.isEmpty() && isNumber(key.get(0))) {
+            return setItem(list, Integer.parseInt(key.get(0)), key.subList(1, key.size()), value);
         }
         if (key.isEmpty() || !(node instanceof MappingNode mapping)) {
             int end = offset(node.getEndMark());
@@ -87,7 +164,7 @@ public final class ConfigurationEdit {
         }
         int margin = mapping.getStartMark().orElseThrow().getColumn();
         StringBuilder lines = new StringBuilder();
-        int names = isNumber(key.get(key.size() - 1)) ? key.size() - 1 : key.size();
+        int names = (int) key.stream().takeWhile(part -> !isNumber(part)).count();
         for (int depth = 0; depth < names; depth++) {
             lines.append('\n')
                     .append(" ".repeat(margin + 2 * depth))
@@ -99,10 +176,11 @@ public final class ConfigurationEdit {
     }
 
     /** Replaces an item of a list, or adds one at its end. */
-    private String setItem(SequenceNode list, int number, String value) {
+    private String setItem(SequenceNode list, int number, List<String> below, String scalar) {
         if (number < list.getValue().size()) {
-            return set(list.getValue().get(number), List.of(), value);
+            return set(list.getValue().get(number), below, scalar);
         }
+        String value = inBraces(below, scalar);
         if (list.getFlowStyle() == FlowStyle.FLOW) {
             int bracket = offset(list.getEndMark()) - 1;
             return replaced(bracket, bracket, (list.getValue().isEmpty() ? "" : ", ") + value + " ");

@@ -82,7 +82,7 @@ public final class Health {
                     concern,
                     FailureKind.KEYS,
                     problem,
-                    "restart no server with pg_tde now: it would not start. `tidemark check` says more");
+                    "restart no server with pg_tde now: it would not start. Bring the key server back first");
         } else {
             own.warn(concern, problem, concern.command("NAME") + " says more");
         }
@@ -94,7 +94,7 @@ public final class Health {
                     Concern.ARCHIVER_OFF,
                     FailureKind.USAGE,
                     "archive_mode is off, so new commits cannot be restored",
-                    "`tidemark check` names the settings");
+                    "`tidemark setup` turns it on; then restart the server");
         } else if (directory.archiver() == ArchiverProcess.RUNS) {
             found.ok(Concern.ARCHIVER_OFF, "");
         }

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 record Objectives(Observation seen, Findings found) {
     private static final Duration WITHOUT_SCHEDULE = Duration.ofDays(35);
 
-    /** A shorter replay is mostly the start of the server, and says nothing about the speed. */
+    /** With fewer bytes, the time is mostly that of starting programs, and says nothing about the speed. */
     private static final long TELLING_BYTES = 256L << 20;
 
-    /** The speed of replay that is assumed then, unless the rehearsal was faster: 16 MiB a second. */
+    /** The speed that is assumed then, unless the rehearsal was faster: 16 MiB a second. */
     private static final double MILLIS_PER_BYTE = 1000.0 / (16 << 20);
 
     void judge() {
@@ -88,7 +88,7 @@ record Objectives(Observation seen, Findings found) {
         }
     }
 
-    /** Returns the time of the last rehearsal that has passed, with today's WAL in place of the WAL that it has replayed. */
+    /** Returns the time of the last rehearsal that has passed, with today's files and WAL in place of its own. */
     private static Optional<Duration> estimate(Outlook outlook) {
         Rehearsal passed = outlook.rehearsals().lastPassed();
         Rehearsal.Measured measured = passed == null || !passed.databases().isEmpty() ? null : passed.measured();
@@ -99,9 +99,20 @@ record Objectives(Observation seen, Findings found) {
         long more = window.replay().segments()
                         * requireNonNull(window.segmentSize()).bytes()
                 - measured.walBytes();
-        double pace = (double) measured.replayMillis() / Math.max(1, measured.walBytes());
+        long grown = outlook.production().among(outlook.systems()).stream()
+                .flatMap(system -> system.keptBackups().stream()
+                        .limit(1)
+                        .flatMap(newest -> Stream.ofNullable(system.totals().get(newest.label()))))
+                .mapToLong(totals -> Math.max(0, totals.bytes() - measured.fileBytes()))
+                .sum();
         return Optional.of(Duration.ofMillis(measured.rtoMillis()
-                + (long) (more * (measured.walBytes() < TELLING_BYTES ? Math.min(pace, MILLIS_PER_BYTE) : pace))));
+                + millis(more, measured.walBytes(), measured.replayMillis())
+                + millis(grown, measured.fileBytes(), measured.fileMillis())));
+    }
+
+    private static long millis(long bytes, long measuredBytes, long measuredMillis) {
+        double pace = (double) measuredMillis / Math.max(1, measuredBytes);
+        return (long) (bytes * (measuredBytes < TELLING_BYTES ? Math.min(pace, MILLIS_PER_BYTE) : pace));
     }
 
     /** With a schedule, a whole turn may be missed. */

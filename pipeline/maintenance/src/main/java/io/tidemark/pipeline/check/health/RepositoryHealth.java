@@ -110,6 +110,8 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                     "run `tidemark backup`");
         } else {
             found.ok(Concern.NO_BACKUP, "");
+            production.among(outlook.systems()).ifPresent(system -> judgeBlocks(system, window));
+            found.otherwise(Verdict.OK, Concern.BAD_BLOCKS);
             if (window.gaps() > 0) {
                 judgeGap(outlook, window);
             } else {
@@ -127,6 +129,17 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
 
     private void judgeGap(Outlook outlook, RecoveryWindow window) {
         WalSegmentName first = window.missing().get(0);
+        if (window.minimal().contains(first)) {
+            found.add(
+                    Concern.WAL_MISSING,
+                    weighed(Finding.failed(
+                            Concern.WAL_MISSING.probe(),
+                            FailureKind.INTEGRITY,
+                            repository + ": no restore gets beyond " + at(window.until()) + ", because WAL " + first
+                                    + " was written with wal_level = minimal",
+                            "take a new backup now (`tidemark backup`): moments after it can be restored again")));
+            return;
+        }
         Optional<Inventory> system = outlook.production().among(outlook.systems());
         String gap = system.stream()
                 .flatMap(one -> one.timelines().stream())
@@ -151,6 +164,36 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                                         + " for the missing segments: "
                                         + ShownCommand.of("copy", "--to", repository.name())
                                         + " brings what another repository has; `tidemark archive-push` stores one that is still in pg_wal")));
+    }
+
+    private void judgeBlocks(Inventory system, RecoveryWindow window) {
+        List<Header> leading = system.damage().sound(system.keptBackups()).stream()
+                .filter(backup -> !backup.stop().time().isBefore(requireNonNull(window.from()))
+                        && !backup.stop().time().isAfter(requireNonNull(window.lastBackup())))
+                .toList();
+        if (leading.isEmpty() || system.badBlocks(leading.get(0).label()) == 0) {
+            return;
+        }
+        BackupLabel newest = leading.get(0).label();
+        String text = repository + ": backup " + newest + " has found "
+                + Plural.of(system.badBlocks(newest), "bad block") + " in the server's files";
+        String hint = ShownCommand.of("restore", "--in-place", "--dry-run", "--backup", newest) + " names them. ";
+        leading.stream()
+                .map(Header::label)
+                .filter(label -> system.badBlocks(label) == 0)
+                .findFirst()
+                .ifPresentOrElse(
+                        sound -> found.warn(
+                                Concern.BAD_BLOCKS,
+                                text + "; backup " + sound + " is the last one without any",
+                                hint + "Restore the server or these tables before the sound backup expires"),
+                        () -> found.add(
+                                Concern.BAD_BLOCKS,
+                                weighed(Finding.failed(
+                                        Concern.BAD_BLOCKS.probe(),
+                                        FailureKind.INTEGRITY,
+                                        text + ", and no sound backup leads to now",
+                                        hint + "Repair the server, and take a new backup"))));
     }
 
     private void judgeWindow(RecoveryWindow window) {
@@ -200,7 +243,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
             found.warn(
                     Concern.WAL_OLD,
                     text + ", although the server has written some",
-                    "`tidemark check` tests archive_command; then run `tidemark backup`");
+                    "let archive_command write to this repository; then run `tidemark backup`");
         } else if (!isOld || directory != null && directory.archiver() == ArchiverProcess.RUNS) {
             found.ok(Concern.WAL_OLD, "");
         } else if (seen.by() == Observation.Observer.INFO) {

@@ -45,7 +45,10 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                 .ifPresent(segment -> found.warn(
                         Concern.OLD_WAL_MISSING,
                         repository + ": WAL " + segment
-                                + " has a damaged record: no restore from an earlier backup gets past it",
+                                + (repository.window().orElseThrow().minimal().contains(segment)
+                                        ? " was written with wal_level = minimal"
+                                        : " has a damaged record")
+                                + ": no restore from an earlier backup gets past it",
                         "`tidemark timeline` shows which time is lost"));
         if (outlook.systems().stream().allMatch(system -> system.rivals() == 0)) {
             found.ok(Concern.CONFLICTING_WAL, repository + ": no WAL was written twice");

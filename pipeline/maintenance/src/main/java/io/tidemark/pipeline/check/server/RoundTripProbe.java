@@ -21,6 +21,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -160,8 +161,8 @@ public record RoundTripProbe(
         byte[] id = new byte[8];
         random.nextBytes(id);
         ArchiverState before = await(ArchiverState.read(connection));
-        RestorePoint point =
-                RestorePoint.set(connection, "tidemark-check-" + HexFormat.of().formatHex(id), state);
+        RestorePoint point = RestorePoint.set(
+                connection, LogFacts.POINT_OF_CHECK + HexFormat.of().formatHex(id), state);
         awaitDone(connection.query("SELECT pg_catalog.pg_switch_wal()"));
 
         SystemIdentifier system = new SystemIdentifier(Objects.requireNonNull(state.systemIdentifier()));

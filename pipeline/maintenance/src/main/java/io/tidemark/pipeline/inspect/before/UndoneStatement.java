@@ -44,7 +44,7 @@ public record UndoneStatement(
             "write it as in SQL: --before 'drop table shop.orders', 'truncate orders', 'drop database crm', 'drop schema shop',"
                     + " 'alter table orders drop column note', 'delete from orders' or 'update orders'";
 
-    private static final String IDENTIFIER = "(?:\"(?:[^\"]|\"\")*+\"|[\\p{L}\\p{N}_$]++)";
+    private static final String IDENTIFIER = "(?:(?:[uU]&)?\"(?:[^\"]|\"\")*+\"|[\\w$\\P{ASCII}]++)";
 
     /** A DELETE or an UPDATE up to the end of the table's name. The rest is ignored, because the WAL does not contain statements. */
     private static final Pattern OF_ROWS = Pattern.compile(

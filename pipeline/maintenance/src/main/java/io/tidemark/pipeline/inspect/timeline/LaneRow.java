@@ -132,13 +132,18 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
 
     private static LaneRow of(Gap gap) {
         String segments = gap.segments() == 1 ? gap.first().toString() : gap.first() + " to " + gap.last();
+        String brief = switch (gap.cause()) {
+            case MISSING -> "WAL is missing";
+            case DAMAGED -> "WAL is damaged";
+            case MINIMAL -> "wal_level was minimal";
+        };
         return new LaneRow(
                 gap.from(),
                 gap.until(),
                 Kind.GAP,
-                gap.cause() == Cause.DAMAGED ? "WAL is damaged" : "WAL is missing",
-                gap.cause() == Cause.DAMAGED
-                        ? "WAL is damaged: " + segments
+                brief,
+                gap.cause() != Cause.MISSING
+                        ? brief + ": " + segments
                         : gap.segments() + (gap.segments() == 1 ? " segment" : " segments") + " of WAL missing: "
                                 + segments,
                 "");

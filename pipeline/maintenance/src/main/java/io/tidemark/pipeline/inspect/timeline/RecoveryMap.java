@@ -166,7 +166,9 @@ public record RecoveryMap(
     public enum Cause {
         MISSING,
         /** The segment is corrupt, or a record in it is damaged. */
-        DAMAGED
+        DAMAGED,
+        /** The server ran with {@code wal_level = minimal}. */
+        MINIMAL
     }
 
     /**

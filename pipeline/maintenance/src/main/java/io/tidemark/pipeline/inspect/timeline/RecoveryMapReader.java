@@ -60,7 +60,11 @@ public final class RecoveryMapReader {
 
     /** Reads the map. Fails if the store fails. If a single object cannot be read, the map lists that under {@code doubts}. */
     public RecoveryMap of(Repository repository, @Nullable LocalSystem local) {
-        RootInfo info = RootInfo.of(repository);
+        return of(repository, RootInfo.of(repository), local);
+    }
+
+    /** Does the same with a listing that the caller has. */
+    public RecoveryMap of(Repository repository, RootInfo info, @Nullable LocalSystem local) {
         List<AuditedSystem> keys = new KeyAudit().brief(repository, info);
         Production production = new SystemLives(repository.objects(), info.systems()).production(local);
         List<Lane> lanes = new ArrayList<>();

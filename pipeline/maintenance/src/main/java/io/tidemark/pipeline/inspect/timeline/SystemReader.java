@@ -10,6 +10,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.catalog.damage.MinimalWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
@@ -116,6 +117,8 @@ final class SystemReader {
             wal.remove(segment);
             damagedRecords.add(segment);
         });
+        found.forEach(segment -> damagedRecords.readLevel(log, segment));
+        damagedRecords.minimal().forEach(wal::remove);
         for (TimelineId timeline : shown) {
             parent(timeline)
                     .flatMap(left -> begin(timeline).flatMap(new ForkReader(log, timelines, timeline, left)::fork))
@@ -182,6 +185,7 @@ final class SystemReader {
 
     private static boolean isTelling(LogFacts facts) {
         return !facts.restorePoints().isEmpty()
+                || MinimalWal.mayBeginIn(facts)
                 || !facts.damage().isEmpty()
                 || facts.isCut(LogFacts.Part.RESTORE_POINTS)
                 || facts.isCut(LogFacts.Part.DAMAGE);
@@ -228,6 +232,7 @@ final class SystemReader {
         // WAL that two timelines share is in the segments of both. Its restore points belong to the earlier one.
         TreeMap<Lsn, RecoveryMap.RestorePoint> points = new TreeMap<>();
         found.forEach(segment -> segment.facts().restorePoints().stream()
+                .filter(point -> !point.name().startsWith(LogFacts.POINT_OF_CHECK))
                 .filter(point -> history(segment.segment().timeline())
                         .ownerOf(point.lsn())
                         .equals(timeline))
@@ -316,7 +321,11 @@ final class SystemReader {
                         first,
                         lost.get(lost.size() - 1).last(),
                         lost.stream().mapToLong(span -> span.count(size)).sum(),
-                        damaged ? RecoveryMap.Cause.DAMAGED : RecoveryMap.Cause.MISSING));
+                        damaged
+                                ? RecoveryMap.Cause.DAMAGED
+                                : damagedRecords.minimal().contains(first)
+                                        ? RecoveryMap.Cause.MINIMAL
+                                        : RecoveryMap.Cause.MISSING));
             }
         }
         return gaps;

@@ -86,10 +86,13 @@ final class BackupCopy {
      */
     void run() {
         try {
-            if (!isPublished()) {
-                copyAndPublish();
-            } else if (!isBeingRemoved()) {
+            if (isBeingRemoved()) {
+                return;
+            }
+            if (isPublished()) {
                 route.copy(packs());
+            } else {
+                copyAndPublish();
             }
         } catch (ForeignObject | IntegrityFailed damage) {
             route.problems.add(manifest(), damage.getMessage());

@@ -221,7 +221,11 @@ public final class Copy {
             switch (backup.state()) {
                 case COMPLETE, UNREADABLE ->
                     route.problems.add(ObjectNames.manifest(system.system(), backup.label()), backup.problem());
-                case UNFINISHED -> route.notCopied.add(backup.label() + ": it is running or was interrupted");
+                case UNFINISHED ->
+                    route.notCopied.add(backup.label()
+                            + (backup.onlyLendsPacks()
+                                    ? ": only its shared packs are there"
+                                    : ": it is running or was interrupted"));
                 case REMOVED -> route.notCopied.add(backup.label() + ": it was removed in " + route.from);
                 case ABANDONED -> route.notCopied.add(backup.label() + ": it was interrupted and given up");
             }

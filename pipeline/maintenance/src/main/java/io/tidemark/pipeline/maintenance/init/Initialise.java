@@ -84,7 +84,11 @@ public final class Initialise {
         List<InitRoot> roots = new ArrayList<>();
         for (InitTarget target : targets) {
             ObjectStore store = await(target.store());
-            roots.add(InitRoot.look(target, store));
+            InitRoot root = InitRoot.look(target, store);
+            roots.add(
+                    access.spares(store).putBack(root.hasKeyset() ? root.assumedMarker() : null)
+                            ? root.lookAgain()
+                            : root);
             admission.check(store, Mono.defer(() -> repositories.open(target.name(), target.requirement(), store)));
         }
         try (InitSource source =

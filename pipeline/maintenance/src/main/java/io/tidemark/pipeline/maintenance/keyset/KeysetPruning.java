@@ -73,6 +73,7 @@ public final class KeysetPruning {
         Pruned plan = plan(roots);
         for (KeyRoot root : roots) {
             before.accept(root, plan.kept());
+            access.spares(root.store()).prune(plan.kept());
             plan.deletions().stream()
                     .filter(deletion -> deletion.repository().equals(root.name()))
                     .forEach(deletion -> awaitDone(root.store().delete(ObjectNames.generation(deletion.generation()))));

@@ -159,6 +159,7 @@ public final class NewRepositories implements AutoCloseable {
             Repository repository = all.get(i);
             awaitDone(RepositoryOrigin.read(repository.store())
                     .flatMap(origin -> origin.finish(repository.store(), repository.marker())));
+            keysets.spares(repository.store()).renew(repository, clock.instant());
         }
     }
 

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /** Compares the source with the other repositories of the old configuration, which the user is going to delete too. */
-final class OtherSources {
+public final class OtherSources {
     private OtherSources() {}
 
     /**
@@ -73,7 +73,7 @@ final class OtherSources {
     }
 
     /** Refuses a source that lacks what {@code copy} would bring it. That is certain only while nothing is written. */
-    static void requireNotBehind(Repository source, Map<String, Mono<Repository>> others) {
+    public static void requireNotBehind(Repository source, Map<String, Mono<Repository>> others) {
         for (Mono<Repository> opening : others.values()) {
             // compare() reports one that does not open.
             try (Repository other = awaitOptional(opening.onErrorComplete(Unreadable::isFromRepository))

@@ -219,12 +219,29 @@ public final class Reencryption {
             }
         }
         for (Repository other : target.others()) {
+            if (wanted.contains(Part.RECORD)) {
+                copyExpiry(new Pass(pass.from, other, request, parts.clock(), Progress.silent()), systems)
+                        .forEach(problem -> pass.problems.add(other, problem));
+            }
             parts.copy()
                     .run(pass.to, other, Share.WHOLE, Progress.silent())
                     .problems()
                     .forEach(problem -> pass.problems.add(other, problem));
         }
         return pass;
+    }
+
+    /** Another new repository may have got a backup in an earlier pass that has expired since, together with WAL that it never got. */
+    private static List<String> copyExpiry(Pass pass, List<Inventory> systems) {
+        for (Inventory system : systems) {
+            for (String directory : List.of("/tombstone/", "/expired/")) {
+                new FileReencryption(pass)
+                        .run(Missing.of(pass.from.store(), pass.to.store(), system.system() + directory)
+                                .filter(object ->
+                                        ObjectNames.parse(object.name()).isPresent()));
+            }
+        }
+        return pass.problems.named();
     }
 
     private static long expectedBytes(Pass pass, Selection selection) {

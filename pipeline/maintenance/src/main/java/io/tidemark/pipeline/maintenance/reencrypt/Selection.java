@@ -178,7 +178,7 @@ final class Selection {
                                 .hasElement())
                         && !await(store.stat(manifest).hasElement())) {
                     pass.problems.add(manifest, "it is missing");
-                } else {
+                } else if (!backup.onlyLendsPacks()) {
                     pass.leftOut.add(backup.label(), "it is running or was interrupted");
                 }
             }

@@ -41,8 +41,9 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
                 .collect(Collectors.toSet());
         return system.backups().stream()
                 .filter(backup -> backup.state() == RootInfo.State.UNFINISHED)
+                .filter(backup -> parents.contains(backup.label()) && !backup.onlyLendsPacks()
+                        || has(new ProofName.Published(system.system(), backup.label())))
                 .map(RootInfo.Backup::label)
-                .filter(label -> parents.contains(label) || has(new ProofName.Published(system.system(), label)))
                 .map(label -> new CatalogName.Manifest(system.system(), label))
                 // The backup may have ended since the listing.
                 .filter(manifest -> !has(manifest))

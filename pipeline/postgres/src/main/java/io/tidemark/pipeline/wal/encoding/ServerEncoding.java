@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * above 0x7F becomes one of the lone surrogates U+DC80 to U+DCFF. {@code String.getBytes} and writers would lose these.
  */
 public final class ServerEncoding {
+    /** The server cuts each name to this length. */
+    public static final int NAME_BYTES = 63;
+
     public static final ServerEncoding UTF8 = new ServerEncoding("UTF8", StandardCharsets.UTF_8);
 
     /** PostgreSQL knows nothing about these bytes. They are read as UTF-8 where that is possible. */
@@ -158,6 +161,14 @@ public final class ServerEncoding {
                         Stream.of("UTF8", "LATIN1"), CHARSETS.keySet().stream().sorted())
                 .map(ServerEncoding::of)
                 .filter(encoding -> encoding.canEncode(typed))
-                .map(encoding -> encoding.encode(typed));
+                .map(encoding -> encoding.clipped(typed));
+    }
+
+    private byte[] clipped(String name) {
+        String kept = name;
+        while (encode(kept).length > NAME_BYTES) {
+            kept = kept.substring(0, kept.offsetByCodePoints(kept.length(), -1));
+        }
+        return encode(kept);
     }
 }

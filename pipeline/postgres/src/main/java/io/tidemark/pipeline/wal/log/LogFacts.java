@@ -47,6 +47,9 @@ public record LogFacts(
         Set<Part> cut,
         ChangedFiles changed) {
 
+    /** The names of the restore points with which {@code check} tests archiving begin with this. */
+    public static final String POINT_OF_CHECK = "tidemark-check-";
+
     /**
      * The version of the inspection, increased with each change of its results. Results of older versions are not used; the
      * segment is then inspected again.

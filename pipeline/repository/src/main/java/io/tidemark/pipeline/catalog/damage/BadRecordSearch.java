@@ -2,10 +2,13 @@ package io.tidemark.pipeline.catalog.damage;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
@@ -13,16 +16,23 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectMissing;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import reactor.core.publisher.Mono;
 
 /**
- * Finds the segments of one system in which archiving has noticed a damaged record. Replay ends there. A caller that looks again and again
+ * Finds the segments of one system in which archiving has noticed a damaged record, or in which {@link MinimalWal} begins. Replay ends there. A caller that looks again and again
  * keeps this object, so that only new segments are searched. For one thread at a time.
  */
 public final class BadRecordSearch {
     private final SortedSet<WalSegmentName> found = new TreeSet<>();
+    private final SortedMap<WalSegmentName, Boolean> isMinimal = new TreeMap<>();
     private SegmentRuns searched = new SegmentRuns();
     private long skipped;
     private boolean wasLimited;
@@ -40,6 +50,7 @@ public final class BadRecordSearch {
     /** Makes the next search ask a segment again, because its object is new. */
     public void searchAgain(WalSegmentName segment) {
         searched.remove(segment);
+        isMinimal.remove(segment);
     }
 
     /** Returns how many segments the last search has left for the next one. */
@@ -75,14 +86,46 @@ public final class BadRecordSearch {
                 log.ofListed(one -> stored.contains(one) && !searched.contains(one))
                         .asking(asking)
                         .ofInspected()
-                        .backwards(unknown, BadRecordSearch::mayBeDamaged),
-                segment -> found.add(segment.segment()));
+                        .backwards(unknown, facts -> mayBeDamaged(facts) || MinimalWal.mayBeginIn(facts)),
+                segment -> {
+                    if (mayBeDamaged(segment.facts())) {
+                        found.add(segment.segment());
+                    }
+                    readLevel(log, segment);
+                });
         unknown.forEach(run -> searched.take(stored, run));
         left.names(size).forEach(searched::remove);
         skipped = left.names(size).count();
         wasLimited |= skipped > 0;
         found.removeIf(segment -> !isStillDamaged(log, segment));
-        return List.copyOf(found);
+        minimal().stream()
+                .filter(segment -> !stored.contains(segment) && isGone(log, segment))
+                .forEach(isMinimal::remove);
+        return Stream.concat(found.stream(), minimal().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Finds out whether {@link MinimalWal} begins in a segment. */
+    public void readLevel(ArchivedLog log, SegmentLog segment) {
+        if (MinimalWal.mayBeginIn(segment.facts()) && !isMinimal.containsKey(segment.segment())) {
+            AtomicBoolean begins = new AtomicBoolean();
+            awaitOptional(log.records(
+                                    segment.segment(),
+                                    record -> begins.set(begins.get() || MinimalWal.beginsWith(record)))
+                            .then(Mono.fromSupplier(begins::get))
+                            .onErrorComplete(why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed))
+                    .ifPresent(known -> isMinimal.put(segment.segment(), known));
+        }
+    }
+
+    /** Returns the segments in which {@link MinimalWal} is known to begin. */
+    public List<WalSegmentName> minimal() {
+        return isMinimal.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static boolean mayBeDamaged(LogFacts facts) {
@@ -95,5 +138,11 @@ public final class BadRecordSearch {
                 .map(own -> !own.facts().damage().isEmpty())
                 .onErrorReturn(ObjectMissing.class, false)
                 .onErrorReturn(why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed, true));
+    }
+
+    private static boolean isGone(ArchivedLog log, WalSegmentName segment) {
+        return !await(log.objects()
+                .names(ObjectNames.segment(log.system(), segment).value())
+                .hasElements());
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.heads;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
@@ -111,6 +112,7 @@ public final class BackupHeads {
                         only(ManifestLine.Capture.class, lines),
                         table.add(only(Pack.class, lines)),
                         null,
+                        null,
                         null));
     }
 
@@ -167,9 +169,20 @@ public final class BackupHeads {
         return notes;
     }
 
+    /** The size of a backup's files, and how many bad blocks it has found in them. */
+    public record Totals(long bytes, long badBlocks) {}
+
+    /** Leaves out a backup whose metadata cannot be read. */
+    public Map<BackupLabel, Totals> totals(SealedObjects objects, List<BackupLabel> labels) {
+        return await(described(
+                        objects, labels.stream().filter(heads::containsKey).toList(), Head::totals)
+                .collectMap(
+                        Map.Entry::getKey, one -> requireNonNull(one.getValue().totals())));
+    }
+
     /** Emits heads that have a fact, and reads the metadata of those that lack it. Leaves out a manifest whose metadata cannot be read. */
     private Flux<Map.Entry<BackupLabel, Head>> described(
-            SealedObjects objects, Collection<BackupLabel> labels, Function<Head, @Nullable String> fact) {
+            SealedObjects objects, Collection<BackupLabel> labels, Function<Head, @Nullable Object> fact) {
         return Flux.fromIterable(labels)
                 .transform(sideBySideInOrder(
                         label -> Mono.just(described.getOrDefault(label, head(label)))
@@ -190,7 +203,7 @@ public final class BackupHeads {
         }
         HeadIndex.Content packs = HeadIndex.Content.empty();
         awaitEach(
-                described(objects, heads.keySet(), head -> head.note() == null ? null : head.live()),
+                described(objects, heads.keySet(), head -> head.totals() == null ? null : head.live()),
                 one -> packs.heads()
                         .put(
                                 one.getKey(),

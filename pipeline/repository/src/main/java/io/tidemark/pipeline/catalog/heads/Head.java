@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param first the header, or the line of an abandoned backup
  * @param live the fact of {@code LiveBytes}; null if it was not read
  * @param note that of {@link BackupNote}; null if it was not read
+ * @param totals null if they were not read
  */
 record Head(
         String version,
@@ -20,12 +21,21 @@ record Head(
         List<ManifestLine.Capture> captures,
         List<PackTable.Range> packs,
         @Nullable String live,
-        @Nullable String note) {
+        @Nullable String note,
+        BackupHeads.@Nullable Totals totals) {
     Head with(List<PackTable.Range> otherPacks, @Nullable String otherLive) {
-        return new Head(version, first, captures, otherPacks, otherLive, note);
+        return new Head(version, first, captures, otherPacks, otherLive, note, totals);
     }
 
     Head with(Facts facts) {
-        return new Head(version, first, captures, packs, LiveBytes.fact(facts), BackupNote.of(facts));
+        return new Head(
+                version,
+                first,
+                captures,
+                packs,
+                LiveBytes.fact(facts),
+                BackupNote.of(facts),
+                new BackupHeads.Totals(
+                        facts.whole("bytes").orElse(0), facts.whole("badBlocks").orElse(0)));
     }
 }

@@ -73,7 +73,11 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
                         .map(row -> new PackTable.Range((int) row[0], (int) row[1]))
                         .toList(),
                 json.textOrNull("live"),
-                json.has("note") ? json.textOrNull("note") : null);
+                json.has("note") ? json.textOrNull("note") : null,
+                json.has("bytes")
+                        ? new BackupHeads.Totals(
+                                json.whole("bytes", 0, Long.MAX_VALUE), json.whole("badBlocks", 0, Long.MAX_VALUE))
+                        : null);
     }
 
     private static byte[] text(Content content) {
@@ -114,6 +118,10 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
                 out.beginArray().value(range.first()).value(range.end()).endArray();
             }
             out.endArray().name("live").value(head.live()).name("note").value(head.note());
+            BackupHeads.Totals totals = head.totals();
+            if (totals != null) {
+                out.name("bytes").value(totals.bytes()).name("badBlocks").value(totals.badBlocks());
+            }
         });
     }
 

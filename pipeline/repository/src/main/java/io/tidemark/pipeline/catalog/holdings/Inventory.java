@@ -88,6 +88,8 @@ public final class Inventory {
     private final ReadOnce<StoredRivals> rivals = new ReadOnce<>(this::listRivals);
     private final ReadOnce<List<RivalWal>> rivalWal = new ReadOnce<>(this::readRivalWal);
 
+    private final ReadOnce<Map<BackupLabel, BackupHeads.Totals>> totals =
+            new ReadOnce<>(() -> heads().totals(objects(), completeLabels()));
     private final ReadOnce<KnownDamage> damage = new ReadOnce<>(this::readDamage);
 
     public Inventory(SealedObjects objects, SystemIdentifier system) {
@@ -246,12 +248,19 @@ public final class Inventory {
 
     /** Returns the notes of the complete backups that have one. */
     public Map<BackupLabel, String> notes() {
-        return heads().notes(
-                        objects,
-                        backups().stream()
-                                .filter(backup -> backup.header() != null)
-                                .map(Backup::label)
-                                .toList());
+        return heads().notes(objects, completeLabels());
+    }
+
+    public Map<BackupLabel, BackupHeads.Totals> totals() {
+        return totals.get();
+    }
+
+    public long badBlocks(BackupLabel label) {
+        return totals().getOrDefault(label, new BackupHeads.Totals(0, 0)).badBlocks();
+    }
+
+    private List<BackupLabel> completeLabels() {
+        return completeBackups().stream().map(Header::label).toList();
     }
 
     /** Returns the WAL that was removed on purpose. If a part of it is in the repository, somebody may have brought it back. */

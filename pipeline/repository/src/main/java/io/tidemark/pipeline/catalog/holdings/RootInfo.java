@@ -93,6 +93,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
      * @param packs number of packs with this label
      * @param expiring the tombstone while the removal can be undone; otherwise null
      * @param held whether a person wants the backup to be kept for ever
+     * @param onlyLendsPacks whether it has neither an intent nor a manifest. {@code copy} brings such packs of an expired backup for later ones
      */
     public record Backup(
             BackupLabel label,
@@ -102,7 +103,8 @@ public record RootInfo(String cluster, String repository, int generation, List<I
             long storedBytes,
             long packs,
             @Nullable Tombstone expiring,
-            boolean held) {
+            boolean held,
+            boolean onlyLendsPacks) {
         /** Whether an incremental backup may build on this one: it is complete and not being removed. */
         public boolean isKept() {
             return state == State.COMPLETE && expiring == null;
@@ -110,7 +112,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
 
         Backup with(
                 State found, ManifestLine.@Nullable Header first, @Nullable String why, @Nullable Tombstone tombstone) {
-            return new Backup(label, first, found, why, storedBytes, packs, tombstone, held);
+            return new Backup(label, first, found, why, storedBytes, packs, tombstone, held, onlyLendsPacks);
         }
     }
 

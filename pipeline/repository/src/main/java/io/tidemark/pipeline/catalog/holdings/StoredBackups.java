@@ -18,7 +18,9 @@ import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.sinks.StoredObject;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import reactor.core.publisher.Flux;
@@ -32,6 +34,7 @@ final class StoredBackups {
     private final SystemIdentifier system;
     private final SortedMap<BackupLabel, BackupObjects> listed = new TreeMap<>();
     private final SortedMap<BackupLabel, String> manifests = new TreeMap<>();
+    private final Set<BackupLabel> announced = new HashSet<>();
 
     /** The objects that have one backup's label. */
     private record BackupObjects(boolean hasManifest, long storedBytes, long packs) {
@@ -53,6 +56,7 @@ final class StoredBackups {
     void add(CatalogName name, StoredObject object) {
         long sizeBytes = object.sizeBytes();
         if (name instanceof CatalogName.Intent intent) {
+            announced.add(intent.label());
             listed.merge(intent.label(), new BackupObjects(/* hasManifest= */ false, sizeBytes, 0), BackupObjects::and);
         } else if (name.original() instanceof CatalogName.Pack pack) {
             listed.merge(
@@ -96,7 +100,8 @@ final class StoredBackups {
                 stored.storedBytes(),
                 stored.packs(),
                 null,
-                removals.isHeld(label));
+                removals.isHeld(label),
+                !stored.hasManifest() && !announced.contains(label));
         if (!stored.hasManifest()) {
             return removals.exists(label)
                     .map(exists -> exists ? unfinished : unfinished.with(State.REMOVED, null, null, null));

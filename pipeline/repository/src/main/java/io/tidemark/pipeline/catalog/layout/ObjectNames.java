@@ -17,6 +17,9 @@ public final class ObjectNames {
     /** Prefix of all keyset generations. */
     public static final String KEYS = "keys/";
 
+    /** The prefix of the spare copies of the keyset. */
+    public static final String SPARES = "spare/";
+
     private ObjectNames() {}
 
     /** Parses a name. Returns empty for a name that Tidemark never writes. */
@@ -40,11 +43,12 @@ public final class ObjectNames {
                 .orElse(null);
     }
 
-    /** Returns whether an object is deleted or replaced within minutes or days: a piece of streamed WAL, a part of the index, or a list of verified objects. */
+    /** Returns whether an object is deleted or replaced within minutes or days: a piece of streamed WAL, a part of the index, a spare of the keyset, or a list of verified objects. */
     public static boolean isShortLived(ObjectName name) {
         String text = name.value();
         int belowSystem = text.indexOf('/') + 1;
         return text.startsWith("index/")
+                || text.startsWith(SPARES)
                 || text.startsWith("stream/", belowSystem)
                 || text.startsWith("verified/", belowSystem);
     }

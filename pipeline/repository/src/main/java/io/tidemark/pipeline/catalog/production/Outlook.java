@@ -41,7 +41,7 @@ public record Outlook(
             Function<SystemIdentifier, BadRecordSearch> damagedRecords) {
         for (Inventory system : systems) {
             system.timelines();
-            system.backups();
+            system.totals();
             system.damage();
             system.rivalWal();
         }

@@ -159,7 +159,8 @@ public final class RecoveryReader {
                 damage.findings().size(),
                 wal,
                 damagedRecords.skipped(),
-                records);
+                records,
+                damagedRecords.minimal());
     }
 
     private List<WalSegmentName> withDamagedRecords(RecoveryModel model, TimelinePath path) {
@@ -186,7 +187,8 @@ public final class RecoveryReader {
                 system.damage().findings().size(),
                 null,
                 0,
-                List.of());
+                List.of(),
+                damagedRecords.minimal());
     }
 
     private @Nullable WalSegmentName newestWal(SegmentRuns wal) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param damagedObjects how many objects that restores need are remembered as corrupt or missing
  * @param replay the WAL from the newest backup on; null if there is no backup
  * @param unexamined how many segments were not asked for damaged records. Each of them may end the period
- * @param damagedRecords the segments after the oldest backup in which archiving has found one
+ * @param damagedRecords the segments after the oldest backup in which archiving has found one, and those of the next list
+ * @param minimal the segments in which the server has changed to {@code wal_level = minimal}
  */
 public record RecoveryWindow(
         SystemIdentifier system,
@@ -38,7 +39,8 @@ public record RecoveryWindow(
         int damagedObjects,
         @Nullable WalReach replay,
         long unexamined,
-        List<WalSegmentName> damagedRecords) {
+        List<WalSegmentName> damagedRecords,
+        List<WalSegmentName> minimal) {
     public RecoveryWindow {
         missing = List.copyOf(missing);
     }
@@ -72,7 +74,8 @@ public record RecoveryWindow(
                 damagedObjects,
                 replay,
                 unexamined,
-                damagedRecords);
+                damagedRecords,
+                minimal);
     }
 
     /** Returns the beginning of a period for a text with whole seconds. It is rounded up, so that a restore accepts it. */

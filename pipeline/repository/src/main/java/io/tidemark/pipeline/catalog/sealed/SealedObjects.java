@@ -114,7 +114,7 @@ public final class SealedObjects {
 
     /** Returns the same objects, which are stored through a decorator of their store. */
     public SealedObjects storedThrough(ObjectStore decorator) {
-        return new SealedObjects(this, decorator, reading, walDecryption, witness);
+        return new SealedObjects(this, decorator, reading.through(decorator), walDecryption, witness);
     }
 
     public SealedObjects witnessedBy(DamageWitness other) {

@@ -78,6 +78,10 @@ public final class SealedReading {
         return new SealedReading(store, cluster, keys, cpu, /* digests= */ false, memory);
     }
 
+    SealedReading through(ObjectStore decorator) {
+        return new SealedReading(decorator, cluster, keys, cpu, digests, memory);
+    }
+
     /** See {@link SealedObjects#rememberingFacts}. */
     SealedReading rememberingFacts() {
         return new SealedReading(store, cluster, keys, cpu, digests, new FactsMemory(REMEMBERED_CHARACTERS));
@@ -412,7 +416,7 @@ public final class SealedReading {
                 ? foreign
                 : new ForeignObject(
                         foreign.getMessage()
-                                + "; or it is encrypted with a newer generation of the keyset, which cannot be decrypted here (`tidemark keys status`)",
+                                + "; or it is encrypted with a newer generation of the keyset, which cannot be decrypted here (`tidemark keys status`) or was deleted (`tidemark init` puts it back)",
                         foreign);
     }
 }

@@ -52,6 +52,11 @@ public record WalFileReader(
 
         /** Sees the metadata of an archived object that was read to its end. */
         default void verified(Facts metadata) {}
+
+        /** Whether the content is hashed, and compared with the digest in its metadata. */
+        default boolean needsDigest() {
+            return true;
+        }
     }
 
     /**
@@ -210,7 +215,11 @@ public record WalFileReader(
     private Flux<ByteBuf> from(ObjectName name, Map<ObjectName, Throwable> passedOver) {
         long limit = file.segment().isPresent() ? size.bytes() : TimelineHistory.MAX_BYTES;
         return Flux.defer(() -> receiver.receive(new Form(
-                name, objects.exactly().file(name, limit, facts -> accept(name, facts)), passedOver)));
+                name,
+                (receiver.needsDigest() ? objects : objects.withoutDigests())
+                        .exactly()
+                        .file(name, limit, facts -> accept(name, facts)),
+                passedOver)));
     }
 
     /**

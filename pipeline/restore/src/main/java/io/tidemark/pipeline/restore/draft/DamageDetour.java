@@ -7,10 +7,11 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -19,6 +20,7 @@ import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.sinks.ObjectMissing;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
@@ -29,34 +31,58 @@ import reactor.core.publisher.Flux;
  */
 public record DamageDetour(RecoveryGoal goal, Draft draft) {
     /**
-     * Returns a draft with an earlier backup if the chosen one is corrupt and the result is the same. With {@code --immediate} it
+     * Returns a draft with an earlier backup if the chosen one is corrupt or has bad blocks, and the result is the same. With {@code --immediate} it
      * would not be the same.
      *
      * @param planning makes a draft that uses only the given backups
      */
     Draft avoiding(List<Header> backups, Function<List<Header>, Draft> planning) {
-        KnownDamage known = draft.system().inventory().damage();
-        Damage damage = known.backups().get(draft.backup().label());
-        if (damage == null) {
+        Inventory system = draft.system().inventory();
+        Damage damage = system.damage().backups().get(draft.backup().label());
+        if (damage == null && (goal.backup() != null || draft.badBlocks() == 0)) {
             return draft;
         }
-        String corrupt = "backup " + draft.backup().label() + " is damaged (" + damage.why() + ")";
-        List<Header> sound = known.sound(backups);
-        if (!sound.isEmpty() && goal.target().kind() != RecoveryTarget.Kind.IMMEDIATE) {
-            try {
-                Draft other = planning.apply(sound);
-                if (other.path().equals(draft.path())
-                        && other.end().equals(draft.end())
-                        && other.until().equals(draft.until())
-                        && !other.meetsDamage()) {
-                    return other.noting(corrupt + ": an earlier backup is used, and more WAL is replayed");
-                }
-            } catch (TidemarkException | BranchUndecided noOtherWay) {
-                // The damaged backup is the only one that leads to the target.
-            }
+        String fault = "backup " + draft.backup().label()
+                + (damage == null
+                        ? " has " + Plural.of(draft.badBlocks(), "bad block")
+                        : " is damaged (" + damage.why() + ")");
+        List<Header> whole = system.damage().sound(backups);
+        return toSameEnd(
+                        whole.stream()
+                                .filter(backup -> system.badBlocks(backup.label()) == 0)
+                                .toList(),
+                        planning)
+                .or(() -> damage == null ? Optional.empty() : toSameEnd(whole, planning))
+                .map(other -> other.noting(fault + ": an earlier backup is used, and more WAL is replayed ("
+                        + (Math.max(
+                                        0,
+                                        draft.backup()
+                                                .redo()
+                                                .distanceFrom(other.backup().redo()))
+                                >> 20) + " MiB more)"))
+                .orElseGet(
+                        () -> damage == null
+                                ? draft
+                                : draft.noting(
+                                        fault
+                                                + ": the restore fails if it needs the damaged part; `tidemark verify --repair` may help"));
+    }
+
+    private Optional<Draft> toSameEnd(List<Header> backups, Function<List<Header>, Draft> planning) {
+        if (backups.isEmpty() || goal.target().kind() == RecoveryTarget.Kind.IMMEDIATE) {
+            return Optional.empty();
         }
-        return draft.noting(
-                corrupt + ": the restore fails if it needs the damaged part; `tidemark verify --repair` may help");
+        try {
+            return Optional.of(planning.apply(backups))
+                    .filter(other -> other.path().equals(draft.path())
+                            && other.end().equals(draft.end())
+                            && other.until().equals(draft.until())
+                            && other.damagedWal().isEmpty()
+                            && !new ReplayedSettings(other)
+                                    .endsBefore(draft.backup().redo()));
+        } catch (TidemarkException | BranchUndecided noOtherWay) {
+            return Optional.empty();
+        }
     }
 
     /**

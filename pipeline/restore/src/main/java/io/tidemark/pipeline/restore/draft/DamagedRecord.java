@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.damage.MinimalWal;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.text.TargetTime;
@@ -21,13 +22,14 @@ import java.util.List;
 
 /**
  * A damaged WAL record on the way to the target. PostgreSQL takes such a record for the end of the WAL. It would then promote
- * the server too early, or end with an error.
+ * the server too early, or end with an error. It does not get past the beginning of {@link MinimalWal} either.
  */
 public final class DamagedRecord {
     private final ReplayedLog log;
     private final Draft draft;
     private final Lsn damage;
     private final Lsn segment;
+    private boolean isMinimal;
 
     /** @param damage where the record begins. It lies before the end of what recovery replays */
     public DamagedRecord(Draft draft, Lsn damage) {
@@ -56,6 +58,7 @@ public final class DamagedRecord {
         List<LastTransaction.End> ends = new ArrayList<>();
         awaitDone(log.records(file(), record -> {
             Lsn lsn = record.start().lsn();
+            isMinimal |= lsn.equals(damage) && MinimalWal.beginsWith(record);
             if (record.resourceManager().equals(RmgrId.XACT) && lsn.isBefore(damage)) {
                 RecordTime.of(record).ifPresent(time -> ends.add(new LastTransaction.End(lsn, time)));
             }
@@ -95,8 +98,8 @@ public final class DamagedRecord {
                 : "the last moment that can be reached is the transaction of " + TargetTime.setting(last.time())
                         + ": --lsn " + last.lsn();
         return new IntegrityFailed(
-                "the record at " + damage + " in WAL " + file()
-                        + " on the way to the target is damaged: recovery would end there",
+                "the record at " + damage + " in WAL " + file() + " on the way to the target "
+                        + (isMinimal ? "sets wal_level = minimal" : "is damaged") + ": recovery would end there",
                 damage.isBefore(backup.stop().lsn())
                         ? "backup " + backup.label() + " needs it itself: choose another one with --backup"
                         : nearest);

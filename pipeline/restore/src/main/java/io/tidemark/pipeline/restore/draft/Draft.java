@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -122,7 +123,15 @@ public record Draft(
     /** Whether the repository remembers damage in something that this draft needs. */
     public boolean meetsDamage() {
         return system.inventory().damage().affects(backup().label())
-                || !damagedWal().isEmpty();
+                || !damagedWal().isEmpty()
+                || badBlocks() > 0;
+    }
+
+    /** Returns how many bad blocks the backup has found in the server's files. */
+    long badBlocks() {
+        return system.inventory().heads().totals(source.objects(), List.of(backup().label())).values().stream()
+                .mapToLong(BackupHeads.Totals::badBlocks)
+                .sum();
     }
 
     /** The timelines that recovery goes along. */

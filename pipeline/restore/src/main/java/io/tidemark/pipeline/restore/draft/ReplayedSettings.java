@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.restore.draft;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.damage.MinimalWal;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
@@ -16,11 +18,13 @@ import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.StandbySettings;
+import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.log.LogInspector;
 import io.tidemark.sinks.StoreException;
@@ -60,6 +64,7 @@ public final class ReplayedSettings {
 
     private final Draft draft;
     private final WalSegmentSize size;
+    private final ReplayedLog replayed;
     private final StoredSegments stored;
     private final AtomicBoolean tde = new AtomicBoolean();
     private final Map<Long, String> tablespaces = new ConcurrentHashMap<>();
@@ -70,14 +75,15 @@ public final class ReplayedSettings {
     public ReplayedSettings(Draft draft) {
         this.draft = draft;
         this.size = draft.segmentSize();
-        this.stored = draft.log().indexed();
+        this.replayed = draft.log();
+        this.stored = replayed.indexed();
     }
 
     /**
      * What the WAL needs.
      *
      * @param unknown how many segments do not tell it
-     * @param damage where the first damaged record begins, as far as the segments tell it; null if there is none
+     * @param damage where the first damaged record or {@link MinimalWal} begins, as far as the segments tell it; null if there is none
      */
     public record Found(
             StandbySettings highest, long unknown, @Nullable Lsn damage) {
@@ -154,6 +160,12 @@ public final class ReplayedSettings {
                                 () -> form.isEncrypted() || form.isStreamed() || read.getAndIncrement() < MOST_READ
                                         ? read(segment, form)
                                         : Mono.empty())))
+                .singleOptional()
+                .delayUntil(found ->
+                        found.map(one -> !one.equals(StandbySettings.NONE)).orElse(read.get() <= MOST_READ)
+                                ? readLevel(segment)
+                                : Mono.empty())
+                .flatMap(Mono::justOrEmpty)
                 .onErrorResume(ReplayedSettings::isSkipped, why -> Mono.empty())
                 .switchIfEmpty(Mono.fromSupplier(() -> {
                     unknown.incrementAndGet();
@@ -189,10 +201,30 @@ public final class ReplayedSettings {
                 tablespaces.put(change.tablespace(), location);
             }
         }
-        log.damage().stream()
-                .filter(this::isReplayed)
-                .forEach(lsn ->
-                        damage.accumulateAndGet(lsn, (one, other) -> one == null || other.isBefore(one) ? other : one));
+        log.damage().forEach(this::endsAt);
+    }
+
+    private void endsAt(Lsn record) {
+        if (isReplayed(record)) {
+            damage.accumulateAndGet(record, (one, other) -> one == null || other.isBefore(one) ? other : one);
+        }
+    }
+
+    private Mono<WalEnd> readLevel(WalSegmentName segment) {
+        return replayed.records(segment, record -> {
+            if (MinimalWal.beginsWith(record)) {
+                endsAt(record.start().lsn());
+            }
+        });
+    }
+
+    /** Returns whether recovery would end at a record before this position. One use. */
+    boolean endsBefore(Lsn position) {
+        awaitDone(segments()
+                .takeWhile(segment -> segment.start(size).isBefore(position))
+                .transform(sideBySide(this::of, AT_ONCE, 1)));
+        Lsn first = damage.get();
+        return first != null && first.isBefore(position);
     }
 
     private Mono<StandbySettings> read(WalSegmentName segment, SegmentForm form) {

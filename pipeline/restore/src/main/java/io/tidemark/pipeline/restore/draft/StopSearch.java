@@ -107,7 +107,7 @@ public final class StopSearch {
     private StopReading around(Lsn segment) {
         Optional<Long> drop = oldestDrop(segment);
         if (drop.isEmpty()) {
-            StopReading near = read(segment, segment);
+            StopReading near = read(segment, segment, segment);
             if (near.hasCommit()) {
                 return near;
             }
@@ -121,15 +121,30 @@ public final class StopSearch {
                         && facts.ends().commits() > 0
                         && (drop.isEmpty()
                                 || facts.xids() != null && facts.xids().greatest() < drop.get())));
-        return read(from.orElse(earliest), segment);
+        Lsn begin = from.orElse(earliest);
+        return read(begin, drop.isEmpty() ? lastOfTransactions(begin, segment) : segment, segment);
     }
 
-    /** Reads one more segment if recovery does not stop in the last one: no record may begin there after the target. */
-    private StopReading read(Lsn from, Lsn last) {
+    /**
+     * Returns the last segment in which a transaction has written. DROP DATABASE gets a transaction ID right after its mark, so the later segments
+     * have no mark. A vacuum leaves many of those. Source: PostgreSQL 15 to 19, {@code dropdb} (dbcommands.c).
+     */
+    private Lsn lastOfTransactions(Lsn from, Lsn last) {
+        Lsn limit = last.plus(2L * size);
+        return firstStart(log.search(
+                        from,
+                        limit.isBefore(end) ? limit : end,
+                        LogSpan.Order.NEWEST_FIRST,
+                        facts -> facts.xids() != null))
+                .orElse(from);
+    }
+
+    /** Reads a row of segments, and the last one. Reads one more if recovery does not stop in the last one: no record may begin there after the target. */
+    private StopReading read(Lsn from, Lsn through, Lsn last) {
         StopReading reading = reading();
         for (Lsn at = from;
                 !at.isAfter(last.plus(size)) && at.isBefore(end) && !reading.isReached();
-                at = at.plus(size)) {
+                at = at.isBefore(through) || !at.isBefore(last) ? at.plus(size) : last) {
             awaitDone(log.records(log.segmentAt(at), reading));
         }
         return reading;

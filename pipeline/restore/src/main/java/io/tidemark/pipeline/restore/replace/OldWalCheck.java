@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.damage.MinimalWal;
 import io.tidemark.pipeline.catalog.names.BackupNames;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.text.TargetTime;
@@ -179,6 +180,14 @@ public final class OldWalCheck {
         if (lastRecord == null && record.start().lsn().isBefore(replayed.get(0).end(size))) {
             linkBack = record.previous();
         }
+        if (MinimalWal.beginsWith(record)
+                && !record.start().lsn().isBefore(draft.backup().redo())
+                && !isTargetPassed(replayed.get(0))) {
+            throw new IntegrityFailed(
+                    "the old cluster has set wal_level = minimal at "
+                            + record.start().lsn() + ", and no recovery gets past that",
+                    WITHOUT);
+        }
         lastRecord = record.start().lsn();
         transactions.take(record);
         MainData data = MainData.of(record);
@@ -218,13 +227,7 @@ public final class OldWalCheck {
     }
 
     private void requireTargetBefore(WalEnd damage, WalSegmentName first) {
-        LastTransaction.End last = transactions.end();
-        boolean before = switch (request.goal().target().kind()) {
-            case LATEST -> false;
-            case TIME -> last != null && !last.replacesTargetOf(request.goal());
-            case IMMEDIATE, LSN, XID, NAME -> isReached(first);
-        };
-        if (!before) {
+        if (!isTargetPassed(first)) {
             throw new IntegrityFailed(
                     "the WAL of the old cluster in '" + file(first).getParent()
                             + "' is damaged, and goes on after the damage: " + damage.why()
@@ -236,6 +239,15 @@ public final class OldWalCheck {
         }
         // PostgreSQL would archive the damaged segment, and later restores would stop at it.
         replayed.removeIf(segment -> segment.start(size).isAfter(recordsEnd));
+    }
+
+    private boolean isTargetPassed(WalSegmentName first) {
+        LastTransaction.End last = transactions.end();
+        return switch (request.goal().target().kind()) {
+            case LATEST -> false;
+            case TIME -> last != null && !last.replacesTargetOf(request.goal());
+            case IMMEDIATE, LSN, XID, NAME -> isReached(first);
+        };
     }
 
     private boolean isPosition() {

@@ -39,7 +39,7 @@ final class StoredNames {
                         .map(ServerEncoding::of)
                         .filter(source -> source.canEncode(typed))
                         .map(source -> "SELECT convert_from('\\x"
-                                + HexFormat.of().formatHex(source.encode(typed)) + "', '" + source.name() + "')")
+                                + HexFormat.of().formatHex(source.encode(typed)) + "', '" + source.name() + "')::name")
                         .flatMap(query -> converted(session, query).stream())
                         .toList();
     }

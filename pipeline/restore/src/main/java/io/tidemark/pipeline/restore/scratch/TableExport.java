@@ -71,9 +71,14 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
      * @param dependents the views, and the foreign keys of other tables, that the file has
      * @param leftOut what the file does not bring back
      * @param firingTriggers those that fire when the file is loaded
+     * @param mergesChildren whether a CSV file has the rows of tables that inherit from its own
      */
     public record Besides(
-            long largeObjects, List<String> dependents, List<String> leftOut, List<String> firingTriggers) {
+            long largeObjects,
+            List<String> dependents,
+            List<String> leftOut,
+            List<String> firingTriggers,
+            @Json.Hidden boolean mergesChildren) {
         /** Returns sentences for the report. */
         public List<String> notes() {
             List<String> notes = new ArrayList<>();
@@ -89,6 +94,10 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
             if (!firingTriggers.isEmpty()) {
                 notes.add("loading a CSV file fires the triggers " + String.join(", ", firingTriggers)
                         + ", which may change these rows and others");
+            }
+            if (mergesChildren) {
+                notes.add(
+                        "the file also has the rows of the tables that inherit from this one, and COPY would put them into the parent");
             }
             return notes;
         }
@@ -148,6 +157,13 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
         Dependents dependents = format == Format.SQL ? Dependents.of(session, names) : Dependents.NONE;
         List<String> leftOut = new ArrayList<>(dependents.others());
         leftOut.addAll(objects.unsearched());
+        List<SourceTable.Member> members = all.get(0).members();
+        boolean mergesChildren = pgDump == null
+                && members.size() > 1
+                && members.stream().noneMatch(member -> member.kind().equals("p"));
+        if (mergesChildren) {
+            leftOut.add("the own columns of the child tables, and which of them each row was in");
+        }
         Path partial = file.begin(server.place());
         ServerEncoding encoding = session.encoding();
         if (pgDump == null) {
@@ -172,7 +188,8 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
                 pgDump == null ? 0 : objects.oids().size(),
                 shown.apply(dependents.included()),
                 shown.apply(leftOut),
-                pgDump == null ? shown.apply(firingTriggers(session, names)) : List.of());
+                pgDump == null ? shown.apply(firingTriggers(session, names)) : List.of(),
+                mergesChildren);
         return new Exported(
                 file.path(),
                 format,

@@ -46,19 +46,27 @@ final class TableScript {
         \\set ON_ERROR_STOP on
         BEGIN;
         \\endif
-        -- Triggers have had their effect when the rows were first written. Those of foreign keys are internal, and stay enabled.
+        -- Triggers have had their effect when the rows were first written. Those of valid foreign keys stay enabled.
         -- No table can be altered while deferred checks wait for it, so these are made first.
         SELECT coalesce(string_agg(format('ALTER TABLE ONLY %%s DISABLE TRIGGER %%I;', tgrelid::regclass, tgname), ' '), '') AS tidemark_disable,
             coalesce('SET CONSTRAINTS ALL IMMEDIATE; ' || string_agg(format('ALTER TABLE ONLY %%s ENABLE %%s TRIGGER %%I;', tgrelid::regclass,
                 CASE tgenabled WHEN 'A' THEN 'ALWAYS' WHEN 'R' THEN 'REPLICA' END, tgname), ' '), '') AS tidemark_enable
-        FROM pg_trigger WHERE NOT tgisinternal AND tgenabled <> 'D' AND tgrelid IN (
+        FROM pg_trigger WHERE (NOT tgisinternal OR current_setting('is_superuser') = 'on'
+            AND tgconstraint IN (SELECT oid FROM pg_constraint WHERE NOT convalidated)) AND tgenabled <> 'D' AND tgrelid IN (
             SELECT coalesce(relid, named) FROM unnest(%s) named LEFT JOIN pg_partition_tree(named) ON true) \\gset
+        -- Old rows need not meet a constraint that is NOT VALID.
+        %s:tidemark_drop
         %s:tidemark_disable
         SET CONSTRAINTS ALL DEFERRED;
         """;
 
     private static final String AFTER_ROWS = """
         :tidemark_enable
+        SELECT :'tidemark_add' OPERATOR(pg_catalog.<>) '' AS tidemark_adds \\gset
+        \\if :tidemark_adds
+        SET CONSTRAINTS ALL IMMEDIATE; SET search_path = pg_catalog, pg_temp;
+        :tidemark_add
+        \\endif
         \\if :tidemark_begins
         COMMIT;
         \\set ON_ERROR_STOP :tidemark_on_error_stop
@@ -141,7 +149,14 @@ final class TableScript {
     /** @param checks a statement for the end of the transaction */
     private void rows(LargeObjects objects, List<SourceSequence> sequences, String checks) throws IOException {
         List<String> loaded = Stream.concat(tables.stream(), roots.stream()).toList();
-        append(String.format(Locale.ROOT, BEFORE_ROWS, ScriptText.relations(loaded), ScriptText.PATH_FOR_ROWS));
+        append(String.format(
+                Locale.ROOT,
+                BEFORE_ROWS,
+                ScriptText.relations(loaded),
+                NotValidConstraints.variables(
+                        "SELECT unnest(" + ScriptText.relations(loaded) + ")",
+                        "current_setting('is_superuser') <> 'on'"),
+                ScriptText.PATH_FOR_ROWS));
         List<String> options = new ArrayList<>(List.of("--data-only"));
         sequences.forEach(sequence -> options.add("--exclude-table-data=" + sequence.name()));
         for (LoadStep step : steps) {

@@ -109,7 +109,7 @@ final class LostObjects implements AutoCloseable {
         for (int i = 0; i < LINES.size() && !wanted.isEmpty(); i++) {
             int type = -1 - i;
             RowVersions.each(session, LINES.get(i) + array, row -> {
-                script.ofLargeObject(type, value(row, 0));
+                script.other(type, value(row, 0));
                 saved += type == -1 ? 1 : 0;
             });
         }

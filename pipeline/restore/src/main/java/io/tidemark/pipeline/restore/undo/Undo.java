@@ -202,9 +202,16 @@ public final class Undo implements AutoCloseable {
                 requireSameDefinitions(session);
                 return FollowedKeys.from(session, otherTables);
             });
+            OldOrphans orphans = server.in(
+                    database,
+                    session -> new OldOrphans(
+                            server,
+                            session,
+                            oids(versions.stream().map(RowVersions::table).toList())));
             read(server, session -> {
                 versions.forEach(table -> table.readBefore(session));
                 objects.write(session, opened);
+                orphans.write(session, opened);
             });
             List<RowVersions> changed = versions.stream()
                     .filter(one -> one.hasChanged() && !one.table().isOfLargeObjects())

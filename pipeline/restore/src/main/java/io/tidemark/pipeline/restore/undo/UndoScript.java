@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.restore.scratch.NotValidConstraints;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
@@ -71,6 +72,9 @@ final class UndoScript implements AutoCloseable {
         String steps = resource("undo.sql")
                 .replace("-- SETTINGS\n", SETTINGS)
                 .replace("-- FUNCTIONS\n\n", functions)
+                .replace(
+                        "-- CONSTRAINTS\n",
+                        NotValidConstraints.variables("SELECT to_regclass(name) FROM pg_temp.undo_table", "false"))
                 .replace("@XID@", Long.toString(xid))
                 .replace("@SKIP@", request.conflicts() == Undo.Conflicts.SKIP ? "on" : "off")
                 .replace("@SCOPE@", request.tables().isEmpty() ? "" : " in these tables")
@@ -109,8 +113,8 @@ final class UndoScript implements AutoCloseable {
                 + escaped(line) + "\n");
     }
 
-    /** @param type below 0, as in {@code large-objects.sql} */
-    void ofLargeObject(int type, String line) {
+    /** @param type 0 or less, as in {@code undo.sql} */
+    void other(int type, String line) {
         write(type + ("\t" + NULL).repeat(3) + "\t" + escaped(line) + "\n");
     }
 

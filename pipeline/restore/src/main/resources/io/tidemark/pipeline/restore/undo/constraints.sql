@@ -13,7 +13,7 @@ $$;
 -- Returns the columns of a foreign key for a statement. The form gets the parent's column, the operator that compares it with the
 -- child's, the child's column, and the operator that compares two of the parent's.
 CREATE FUNCTION pg_temp.undo_key(key oid, form text, separator text DEFAULT ' AND ') RETURNS text LANGUAGE sql AS $$
-    SELECT string_agg(format(form, quote_ident(p.attname), pg_temp.undo_operator(pf), quote_ident(f.attname), pg_temp.undo_operator(pp)), separator)
+    SELECT string_agg(format(form, quote_ident(p.attname), pg_temp.undo_operator(pf), quote_ident(f.attname), pg_temp.undo_operator(pp)), separator ORDER BY own)
     FROM pg_constraint k, unnest(k.conkey, k.confkey, k.conpfeqop, k.conppeqop) AS part (own, other, pf, pp), pg_attribute f, pg_attribute p
     WHERE k.oid = key AND (f.attrelid, f.attnum) = (k.conrelid, own) AND (p.attrelid, p.attnum) = (k.confrelid, other)
 $$;
@@ -111,13 +111,18 @@ BEGIN
     RETURN marked;
 END $$;
 
--- Returns the changes of one table whose old rows refer to nothing, now that they are back.
+-- Returns the changes of one table whose old rows refer to nothing, now that they are back. Under a foreign key that is NOT VALID, a
+-- row may do so if it did before the transaction, or if the key was added since.
 CREATE FUNCTION pg_temp.undo_orphans(t pg_temp.undo_table) RETURNS TABLE (id bigint, why text) LANGUAGE sql AS $$
     SELECT id, format('its row in %s is gone (%s)', c.parent, c.name)
-    FROM (SELECT * FROM pg_temp.undo_foreign_keys(t) WHERE is_child OFFSET 0) c, pg_temp.undo_query(t, format($sql$
-        SELECT s.id FROM %s s WHERE s.conflict IS NULL AND s.kind <> 'i' AND (%s) AND NOT EXISTS (SELECT FROM %s p WHERE %s FOR KEY SHARE)$sql$,
+    FROM (
+        SELECT f.*, ARRAY(SELECT substr(line, length(tag) + 1) FROM pg_temp.undo_line WHERE NOT convalidated AND tab = 0 AND starts_with(line, tag)) AS allowed
+        FROM pg_temp.undo_foreign_keys(t) f JOIN pg_constraint k ON k.oid = f.key, format('%s', ROW(f.child, f.name)) tag
+        WHERE is_child AND (convalidated OR EXISTS (SELECT FROM pg_temp.undo_line WHERE tab = 0 AND line = tag)) OFFSET 0) c, pg_temp.undo_query(t, format($sql$
+        SELECT s.id FROM %s s WHERE s.conflict IS NULL AND s.kind <> 'i' AND (%s) AND NOT EXISTS (SELECT FROM %s p WHERE %s FOR KEY SHARE)
+            AND ROW(%s)::text COLLATE "C" <> ALL (%L::text[])$sql$,
         t.stage, pg_temp.undo_key(c.key, 'num_nulls((s.was).%3$s) = 0', CASE WHEN c.is_full THEN ' OR ' ELSE ' AND ' END),
-        pg_temp.undo_from(c.parent), pg_temp.undo_key(c.key, 'p.%s %s (s.was).%s'))) id
+        pg_temp.undo_from(c.parent), pg_temp.undo_key(c.key, 'p.%s %s (s.was).%s'), pg_temp.undo_key(c.key, '(s.was).%3$s', ', '), c.allowed)) id
 $$;
 
 -- Returns the changes of one table that break a deferrable constraint. These are checked by triggers too.

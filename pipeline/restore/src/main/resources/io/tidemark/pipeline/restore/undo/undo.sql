@@ -62,6 +62,7 @@ CREATE TEMP TABLE undo_table (
     relation regclass, stage text, identity text, path text, has_conflicts boolean) ON COMMIT DROP;
 -- The versions of rows that the transaction has removed (is_old) and written. Two versions of one row have the same pair.
 -- If the row has moved to another partition, its old version names that table as partner. Large objects have a tab below 0.
+-- Tab 0 has the foreign keys of that time, each followed by the values that referred to nothing even then.
 CREATE TEMP TABLE undo_line (tab integer, is_old boolean, pair uuid, partner integer, line text) ON COMMIT DROP;
 COPY pg_temp.undo_line FROM stdin;
 -- ROWS
@@ -90,6 +91,9 @@ BEGIN
         ORDER BY undone, is_dependent, id LIMIT 1000$sql$, t.identity, t.stage);
 END $$;
 
+-- Old rows need not meet a constraint that is NOT VALID.
+-- CONSTRAINTS
+:tidemark_drop
 DO $$ BEGIN PERFORM pg_temp.undo_compare(); END $$;
 SELECT sum(open) = 0 AND NOT EXISTS (SELECT FROM pg_temp.undo_lost_object) AS undo_is_done
     FROM pg_temp.undo_table t, pg_temp.undo_counts(t) \gset
@@ -122,6 +126,7 @@ SELECT count(*) > 0 AS undo_has_added, coalesce(string_agg(t.name || '.' || c.na
 SELECT t.name AS "table", inserted, set_back, deleted, left_wrong AS left_out FROM pg_temp.undo_table t, pg_temp.undo_counts(t);
 -- The session may go on, and run the script again.
 DISCARD TEMP;
+:tidemark_add
 COMMIT;
 \if :undo_has_objects
 \echo 'Large objects that are back:' :undo_objects

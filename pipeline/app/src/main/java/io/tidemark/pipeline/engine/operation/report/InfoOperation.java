@@ -165,6 +165,7 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
         Map<BackupLabel, String> notes = new HashMap<>();
         for (Inventory system : info.systems()) {
             notes.putAll(system.notes());
+            system.totals();
             packs.put(
                     system.system(),
                     system.headsWithPacks()

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the backups in a repository tell about the host that took them.
@@ -96,5 +97,21 @@ public record NewestSettings(Header backup, SavedSettings settings, int format, 
     /** Returns whether the server had loaded pg_tde. The backup of a stopped server does not tell. */
     public boolean loadedPgTde() {
         return new PreloadedLibraries(Objects.requireNonNullElse(backup.libraries(), "")).has("pg_tde");
+    }
+
+    /** Returns the settings of a repository if they are newer than the known ones; otherwise those. */
+    public static @Nullable NewestSettings newer(@Nullable NewestSettings known, Repository repository) {
+        try {
+            NewestSettings found = in(repository);
+            return known == null
+                            || Comparator.comparing(NewestSettings::namesRecipients)
+                                            .thenComparing(one -> one.backup.label())
+                                            .compare(found, known)
+                                    > 0
+                    ? found
+                    : known;
+        } catch (RefusedForSafety hasOnlyWal) {
+            return known;
+        }
     }
 }

@@ -5,15 +5,21 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.check.store.LifecycleProbe;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.operation.CheckOperation;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.KeysetSpares;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.init.InitTarget;
@@ -21,6 +27,7 @@ import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.init.MountPoints;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +37,13 @@ import reactor.core.publisher.Mono;
 public record InitOperation(Site site, ClusterSettings cluster) {
     /** Refuses an empty directory whose file system is probably not mounted. */
     public void requirePlaces() {
-        awaitDone(Mono.fromRunnable(() -> repositories().forEach(this::requirePlace))
-                .subscribeOn(site.files()));
-        for (RepositorySettings repository : repositories()) {
+        List<RepositorySettings> empty = repositories().stream()
+                .filter(one ->
+                        one.place() instanceof RepositoryPlace.Directory || one.place() instanceof RepositoryPlace.Sftp)
+                .filter(one -> !await(KeysetSpares.hasAnyKeyset(site.store(cluster, one))))
+                .toList();
+        awaitDone(Mono.fromRunnable(() -> empty.forEach(this::requirePlace)).subscribeOn(site.files()));
+        for (RepositorySettings repository : empty) {
             if (repository.place() instanceof RepositoryPlace.Sftp
                     && wasUsed(repository)
                     && !await(site.hasMarker(cluster, repository))) {
@@ -90,7 +101,7 @@ public record InitOperation(Site site, ClusterSettings cluster) {
         prepareKeys.run();
         GenerationMaker maker = new GenerationMaker(site.keys().recipients(), site.clock());
         InitAdmission admission = new InitAdmission(system(), mode, site.clock(), ProductVersion.text(), site.cpu());
-        return new Initialise(
+        InitReport report = new Initialise(
                         cluster.name(),
                         access,
                         site.repositories(cluster),
@@ -99,6 +110,19 @@ public record InitOperation(Site site, ClusterSettings cluster) {
                         site.clock(),
                         site.random())
                 .run(targets, recoveryKey);
+        repositories().forEach(new KeysOperation(site, cluster)::renewSpare);
+        return report;
+    }
+
+    /** Returns a warning for each rule by which a bucket deletes or archives objects, as far as this identity may read them. */
+    public List<Finding> lifecycleWarnings() {
+        List<Finding> found = new ArrayList<>();
+        repositories()
+                .forEach(one -> new LifecycleProbe(CheckOperation.repository(site, cluster, one))
+                        .examine(new ProbeReport("lifecycle", found::add)));
+        return found.stream()
+                .filter(finding -> finding.verdict() == Verdict.WARN)
+                .toList();
     }
 
     /** Returns the system identifier of the data directory; null if none is configured, or initdb has not run yet. */

@@ -50,11 +50,27 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     }
 
     public RotationReport rotate(Initialise.RecoveryKey recoveryKey) {
-        return rotation().run(roots(), recoveryKey);
+        return withSpares(rotation().run(roots(), recoveryKey));
     }
 
     public RotationReport changeRecipients(Initialise.RecoveryKey recoveryKey) {
-        return rotation().changeRecipients(roots(), recoveryKey);
+        return withSpares(rotation().changeRecipients(roots(), recoveryKey));
+    }
+
+    private RotationReport withSpares(RotationReport report) {
+        site.configuration().repositories(List.of()).stream()
+                .filter(one -> report.behind().stream()
+                        .noneMatch(behind -> behind.repository().equals(one.name())))
+                .forEach(this::renewSpare);
+        return report;
+    }
+
+    void renewSpare(RepositorySettings settings) {
+        try (Repository repository = await(site.open(cluster, settings))) {
+            site.keysets(cluster)
+                    .spares(repository.store())
+                    .renew(repository, site.clock().instant());
+        }
     }
 
     public KeysetPruning.Pruned prune(RunMode mode) {
@@ -66,6 +82,9 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     private void keepRecords(KeyRoot root, int kept) {
         try (Repository repository =
                 await(site.repositories(cluster).open(root.name(), root.requirement(), root.store()))) {
+            site.keysets(cluster)
+                    .spares(root.store())
+                    .renew(repository, site.clock().instant());
             GenerationRecord.all(repository, site.keysets(cluster), unreadable -> {}).stream()
                     .filter(generation -> generation.removed() == null && generation.number() < kept)
                     .forEach(generation ->

@@ -1,0 +1,70 @@
+package io.tidemark.pipeline.cli.archive;
+
+import static io.tidemark.pipeline.control.Await.sequential;
+
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.archive.Origin;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.config.DaemonRules;
+import io.tidemark.pipeline.daemon.BackgroundStart;
+import io.tidemark.pipeline.host.ShellLine;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Starts the daemon while a restore writes its files, and lets it fetch the first segments. Replay then need not wait for Java. If anything fails
+ * here, the server's first call does the same work.
+ */
+public final class EarlyDaemon {
+    /** Comes after the words of archive-get in such a call, and before the system, the segment size and the major version. */
+    public static final String FETCH_AHEAD = "--fetch-ahead";
+
+    private EarlyDaemon() {}
+
+    /** Returns at once. */
+    public static void start(CommandContext context, RestorePlan plan) {
+        var unused =
+                sequential(() -> startAndAsk(context, plan)).onErrorComplete().subscribe();
+    }
+
+    private static boolean startAndAsk(CommandContext context, RestorePlan plan) {
+        DaemonRules rules = context.configuration().daemon();
+        if (rules.start() == DaemonRules.Start.NEVER || plan.draft().wal().through() == null) {
+            return false;
+        }
+        String command = plan.settings().stream()
+                .filter(one -> one.name().equals("restore_command"))
+                .findFirst()
+                .orElseThrow()
+                .value();
+        List<String> words = ShellLine.parse(command.replace("%%", "%")).words();
+        List<String> call = new ArrayList<>(words.subList(1, words.size() - 2));
+        call.addAll(
+                List.of(plan.draft().wal().first().toString(), plan.directory().toString()));
+        NextCall next = new NextCall(context);
+        BackgroundStart daemon =
+                next.daemon(HandParser.archiveGet(call.toArray(String[]::new)).options());
+        daemon.start(rules, null);
+        daemon.awaitAnswer(context.files());
+        ClusterFacts cluster = plan.draft().backup().cluster();
+        call.addAll(List.of(
+                FETCH_AHEAD,
+                cluster.systemIdentifier().toString(),
+                Integer.toString(cluster.segmentSize().bytes()),
+                Integer.toString(cluster.postgres())));
+        return HandOver.through(next.client(), call).isPresent();
+    }
+
+    /** Returns the data directory as the end of such a call describes it. It has no control file yet. */
+    public static Origin origin(Path directory, List<String> words) {
+        return new Origin(
+                directory,
+                SystemIdentifier.parse(words.get(1)),
+                new WalSegmentSize(Integer.parseInt(words.get(2))),
+                Integer.parseInt(words.get(3)));
+    }
+}

@@ -1,0 +1,179 @@
+package io.tidemark.pipeline.cli.check;
+
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.declaration.Setting;
+import io.tidemark.pipeline.config.declaration.Settings;
+import io.tidemark.pipeline.config.reading.ConfigurationEdit;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.ShownCommand;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that change the configuration file. They write it only if the result is valid. */
+abstract class ConfigChange implements Verb {
+    @Option(names = "--dry-run", description = "Check and show the change, and write nothing.")
+    boolean dryRun;
+
+    abstract EffectiveConfiguration.Text changed(CommandContext context, EffectiveConfiguration.Text file);
+
+    @Override
+    public ExitCode run(CommandContext context) {
+        if (!context.options().set().isEmpty()) {
+            throw new UsageError("--set lasts for one command, and is not saved", "give the settings without --set");
+        }
+        Map<String, String> environment = context.site().engine().environment();
+        Path path = ConfigurationReader.file(context.options().config(), environment, context.workingDirectory());
+        if (!Files.isRegularFile(path)) {
+            throw new UsageError("there is no configuration file " + path, "`tidemark setup` writes one");
+        }
+        EffectiveConfiguration.Text file =
+                ConfigurationReader.readFile(path.toString(), Map.of(), context.workingDirectory());
+        EffectiveConfiguration after = read(context, changed(context, file), List.of());
+        Optional<EffectiveConfiguration> before = validOrEmpty(context, file);
+        before.ifPresent(old -> requireUsable(context, old.configuration(), after));
+        if (!dryRun) {
+            ChangedConfiguration.replace(file, after.file());
+        }
+        Output out = context.console().out();
+        List<String> old = before.map(ConfigChange::lines).orElse(List.of());
+        List<String> now = lines(after);
+        old.stream().filter(line -> !now.contains(line)).forEach(line -> out.println(Printable.of("- " + line)));
+        now.stream().filter(line -> !old.contains(line)).forEach(line -> out.println(Printable.of("+ " + line)));
+        after.remarks().forEach(context.console()::remark);
+        after.lines().stream()
+                .filter(line -> line.origin().startsWith("environment "))
+                .forEach(line -> context.console()
+                        .remark(line.key() + " comes from the " + line.origin() + ", which wins over the file"));
+        out.println(
+                dryRun
+                        ? "Nothing was written."
+                        : Printable.of("Saved in " + path + ". A running service reads it within 10 seconds."));
+        return ExitCode.DONE;
+    }
+
+    /** The next archive_command reads the file, so a valid change can still stop archiving. */
+    private static void requireUsable(CommandContext context, Configuration before, EffectiveConfiguration after) {
+        Configuration now = after.configuration();
+        if (now.repositories().isEmpty() && !before.repositories().isEmpty()) {
+            throw new RefusedForSafety(
+                    "no repository would be left, and archiving would stop",
+                    "add the new one first: docs/operate/repositories.md");
+        }
+        for (String cluster : now.clusters().keySet()) {
+            if (!before.clusters().isEmpty() && !before.clusters().containsKey(cluster)) {
+                throw new UsageError(
+                        "the configuration has no cluster " + cluster + ", only "
+                                + String.join(", ", before.clusters().keySet()),
+                        "correct the name, or add the cluster with " + ShownCommand.of("setup", "--cluster", cluster));
+            }
+        }
+        now.repositories().values().stream()
+                .filter(one -> one.required() && !before.repositories().containsKey(one.name()))
+                .forEach(one -> context.console()
+                        .remark("WAL waits in pg_wal until `tidemark init` has made repository \"" + one.name()
+                                + "\""));
+    }
+
+    /** A change may mend a file that is not valid. */
+    private static Optional<EffectiveConfiguration> validOrEmpty(
+            CommandContext context, EffectiveConfiguration.Text file) {
+        try {
+            return Optional.of(read(context, file, List.of()));
+        } catch (UsageError invalid) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<String> lines(EffectiveConfiguration configuration) {
+        return configuration.lines().stream()
+                .filter(line -> !line.origin().equals("default"))
+                .map(line -> line.key() + ": " + line.shown())
+                .toList();
+    }
+
+    static EffectiveConfiguration read(CommandContext context, EffectiveConfiguration.Text file, List<String> set) {
+        return ConfigurationReader.readAgain(
+                file, set, context.site().engine().environment(), context.workingDirectory());
+    }
+
+    /** The command {@code config set}. */
+    @Command(
+            name = "set",
+            description = "Saves settings in the configuration file. Its comments and its layout stay.",
+            footer = {"tidemark config set cluster.main.retention.window=30d"})
+    static final class SetCommand extends ConfigChange {
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "KEY=VALUE",
+                description = "As for --set. A single setting may also be given as KEY VALUE.")
+        List<String> words = List.of();
+
+        @Override
+        EffectiveConfiguration.Text changed(CommandContext context, EffectiveConfiguration.Text file) {
+            List<String> set =
+                    words.size() == 2 && !words.get(0).contains("=") ? List.of(String.join("=", words)) : words;
+            EffectiveConfiguration.Text text = file;
+            for (String assignment : set) {
+                String key = assignment.split("=", 2)[0];
+                text = Settings.isListOfValues(key) ? ConfigurationEdit.without(text, key) : text;
+            }
+            // The reader makes relative paths absolute, and lists of values with commas.
+            Map<String, String> values = new LinkedHashMap<>();
+            read(context, text, set).lines().stream()
+                    .filter(line -> line.origin().equals("--set"))
+                    .forEach(line -> values.put(line.key(), line.value()));
+            return ConfigurationEdit.with(text, values);
+        }
+    }
+
+    /** The command {@code config unset}. */
+    @Command(
+            name = "unset",
+            description = "Removes settings from the configuration file, so that their defaults apply.",
+            footer = {"tidemark config unset repository.old"})
+    static final class UnsetCommand extends ConfigChange {
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "KEY",
+                description = "A setting, a group of settings, or an item of a list.")
+        List<String> keys = List.of();
+
+        @Override
+        EffectiveConfiguration.Text changed(CommandContext context, EffectiveConfiguration.Text file) {
+            EffectiveConfiguration.Text text = file;
+            // The later items of a list go first, so that the others keep their numbers.
+            for (String key : keys.stream()
+                    .distinct()
+                    .sorted(Comparator.comparingInt(String::length)
+                            .thenComparing(Comparator.naturalOrder())
+                            .reversed())
+                    .toList()) {
+                if (ConfigurationEdit.without(file, key).equals(file)
+                        && Settings.of(Setting.split(key)).isEmpty()) {
+                    throw new UsageError(
+                            file.name() + " has no setting or group " + key,
+                            "`tidemark config show --origin` lists what it has");
+                }
+                text = ConfigurationEdit.without(text, key);
+            }
+            return text;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.tidemark.pipeline.cli.repository;
+
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.hint.ShownCommand;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code leave}. */
+@Command(
+        name = "leave",
+        header = "Marks a repository that the cluster is about to stop using.",
+        description =
+                "Stores an encrypted notice in a repository, with the addresses of the others. A restore by an old recovery sheet shows it, and asks. Nothing is deleted.",
+        footer = {"tidemark leave old --note 'moved to Frankfurt, ticket 4711'"})
+public final class LeaveCommand implements Verb {
+    @Parameters(paramLabel = "REPOSITORY", description = "Its name in the configuration.")
+    String name = "";
+
+    @Option(names = "--note", paramLabel = "TEXT", description = "What the person who restores should know.")
+    String note = "";
+
+    @Option(names = "--undo", description = "Remove the notice, because the cluster uses the repository again.")
+    boolean undo;
+
+    @Override
+    public ExitCode run(CommandContext context) {
+        SheetOperation operation = new SheetOperation(context.site(), context.cluster());
+        RepositorySettings repository =
+                context.configuration().repositories(List.of(name)).get(0);
+        Output out = context.console().out();
+        if (undo) {
+            operation.comeBack(repository);
+            out.println("repository \"" + name + "\" has no notice now");
+            return ExitCode.DONE;
+        }
+        out.println(Printable.of("notice      " + operation.leave(repository, note)));
+        if (context.configuration().repositories().size() > 1) {
+            if (context.configuration().clusters().size() > 1) {
+                out.println(
+                        "note        the other clusters of this configuration use the repository too: leave it for each of them first");
+            }
+            out.println("next        "
+                    + ShownCommand.of("config", "unset", "repository." + name).line() + "    # on each node");
+            out.println("then        " + ShownCommand.of("sheet").line());
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,59 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Console.Weight;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.restore.plan.PlanText;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Note;
+import io.tidemark.pipeline.restore.start.TimeEstimate;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints a restore for people.
+ *
+ * @param verbose whether all settings and notes are shown
+ */
+record RestoreText(boolean verbose) {
+    void print(RestorePlan plan, @Nullable TurningPointText before, @Nullable TimeEstimate estimate, Output out) {
+        if (before != null) {
+            before.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
+        }
+        (verbose ? PlanText.lines(plan, ZoneId.systemDefault()) : PlanText.brief(plan, ZoneId.systemDefault()))
+                .forEach(line -> out.println(Printable.of(line)));
+        if (estimate != null) {
+            out.println(Printable.of(line(estimate)));
+        }
+    }
+
+    static String line(TimeEstimate estimate) {
+        if (estimate.rough()) {
+            return "time        not known: the last rehearsal had a very different amount of files or of WAL";
+        }
+        return "time        about " + Amounts.time(Duration.ofSeconds(estimate.seconds())) + ": files "
+                + Amounts.time(Duration.ofSeconds(estimate.fileSeconds())) + ", replay "
+                + Amounts.time(Duration.ofSeconds(estimate.replaySeconds())) + ", by the rehearsal of "
+                + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host();
+    }
+
+    void showFiles(CommandContext context, Restore.Done done, Duration took) {
+        RestorePlan plan = done.plan();
+        double seconds = Math.max(took.toMillis(), 1) / 1000.0;
+        context.console()
+                .report(Weight.GOOD)
+                .println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
+                        + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
+        done.remarks().stream()
+                .filter(remark -> verbose || !remark.isRoutine())
+                .map(Note::text)
+                .distinct()
+                .forEach(remark ->
+                        context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
+    }
+}
