@@ -49,9 +49,11 @@ markdown_extensions:
 nav:
   - Overview: index.md
   - Start:
+      - start/concepts.md
       - start/demo.md
       - Install: start/install.md
       - start/setup.md
+      - start/example.md
       - start/archive.md
       - pg_tde with a KMS: start/pg_tde-with-a-kms.md
       - Coming from another tool: start/coming-from.md
@@ -104,6 +106,10 @@ nav:
       - reference/configuration.md
       - reference/messages.md
       - reference/exit-codes.md
+      - reference/metrics.md
+      - reference/limits.md
+      - reference/rare-cases.md
+      - reference/daemon.md
       - reference/java.md
       - reference/tested.md
   - Internals:

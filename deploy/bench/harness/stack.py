@@ -22,7 +22,8 @@ from .stack_tools import PgBackRestOnStack, TidemarkOnStack, WarmTidemark
 Participant = TidemarkOnStack | PgBackRestOnStack
 
 FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY = STEPS = ("full backup", "incremental backup", "segments in", "restore", "replay")
-# Counting the large tables would set hint bits, and so add much WAL without a commit.
+# Reading the large tables sets hint bits. That adds WAL after the last commit, as a nightly vacuum does.
+HINT_BITS = "SELECT count(filler) FROM pgbench_accounts; SELECT count(r) FROM reading r"
 ROWS = "SELECT (SELECT count(*) FROM pgbench_history), (SELECT max(id) FROM reading)"
 ALONE = "PostgreSQL with all segments in pg_wal"
 
@@ -152,6 +153,8 @@ class Stack:
         while len(self._waiting()) < self.given.segments - 1:
             self.server.pgbench("-n", "-M", "prepared", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
         rows: str = self.server.sql(ROWS)
+        self.server.sql("CHECKPOINT")
+        self.server.sql(HINT_BITS)
         self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
         shutil.rmtree(self.kept, ignore_errors=True)
         os.mkdir(self.kept)

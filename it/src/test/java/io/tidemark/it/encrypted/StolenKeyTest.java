@@ -78,7 +78,12 @@ final class StolenKeyTest {
 
             oldBucket.setFaults(new FaultPlan(1, Integer.MAX_VALUE, 1, Fault.INTERNAL_ERROR));
             cluster.run("kmip", "revoke", "--reason=key-compromise", "--name=stolen", "--yes");
-            cluster.run("kmip", "destroy", "--set=cluster.prod.connection=" + cluster.connection(server), "--name=stolen", "--yes");
+            cluster.run(
+                    "kmip",
+                    "destroy",
+                    "--set=cluster.prod.connection=" + cluster.connection(server),
+                    "--name=stolen",
+                    "--yes");
             Files.delete(cluster.directory().resolve("safe/stolen"));
             moment();
             requireAudit();
@@ -148,6 +153,10 @@ final class StolenKeyTest {
                 assertThat(pass.process().isAlive()).as(pass.errors()).isTrue();
                 pass.killNow();
             }
+            newBucket.setFaults(new FaultPlan(1, Integer.MAX_VALUE, 0.2, Fault.FULL));
+            Programs.Outcome full = cluster.product()
+                    .run("reencrypt", "--to-config=" + cluster.directory().resolve("new.yaml"));
+            assertThat(full.exit()).as(full.said()).isEqualTo(6);
             newBucket.setFaults(
                     new FaultPlan(5, 6, 0.1, Fault.LOST_ANSWER, Fault.CUT_REQUEST, Fault.CUT_ANSWER, Fault.SLOW_DOWN));
             assertThat(follow("2. Copy").said()).contains("NOT FINISHED");

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Mono;
 
-/** Counts what commands ask of an {@link AgedRepository}. A real server goes on where the generated WAL ends. docs/operate/sizing.md has the counts. */
+/** Counts what commands ask of an {@link AgedRepository}. A real server goes on where the generated WAL ends. docs/reference/limits.md has the counts. */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

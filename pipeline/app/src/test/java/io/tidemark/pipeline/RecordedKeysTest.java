@@ -131,7 +131,7 @@ final class RecordedKeysTest {
         assertThat(cluster.run("keys", "audit", "first").said())
                 .contains(
                         "does NOT make backups unreadable", "its rows stay readable", "to make a repository unreadable")
-                .doesNotContain("DIES");
+                .doesNotContain("AT RISK");
         assertThat(restore("--principal-key", "other:elsewhere").code()).isEqualTo(5);
         restored("--principal-key", "other:elsewhere", "--new-internal-keys");
 

@@ -63,6 +63,18 @@ final class ChangedSiteTest {
         assertThat(check()).contains("[sheet-old]", "it lacks recovery key");
     }
 
+    @Test
+    void pause_hasAnEnd_andCanBeEndedSooner() throws IOException {
+        Path pause = file.resolveSibling("memory/pause-of-shop");
+        site.run(0, "info");
+        site.run(2, "daemon pause forever");
+
+        site.run(0, "daemon pause 4h");
+        assertThat(Files.getLastModifiedTime(pause).toInstant()).isEqualTo("2026-12-26T16:00:00Z");
+        site.run(0, "daemon pause off");
+        assertThat(Files.getLastModifiedTime(pause).toInstant()).isBefore("2026-12-26T12:00:00Z");
+    }
+
     private String check() {
         return site.commands
                 .run(

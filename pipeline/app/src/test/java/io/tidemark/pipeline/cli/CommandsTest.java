@@ -62,7 +62,7 @@ final class CommandsTest {
         assertThat(failure()).isInstanceOf(UsageError.class);
         assertThat(failure("config"))
                 .isInstanceOf(UsageError.class)
-                .hasMessageContaining("show, reference, template, import");
+                .hasMessageContaining("show, set, unset, reference, template, import");
     }
 
     @Test
@@ -125,7 +125,7 @@ final class CommandsTest {
     void everyCommand_isAVerbOrAGroupOfVerbs_andTheDaemonBoth() {
         for (CommandLine line : all(Commands.commandLine())) {
             if (line.getCommand() instanceof DaemonCommand) {
-                assertThat(line.getSubcommands()).containsOnlyKeys("status", "stop");
+                assertThat(line.getSubcommands()).containsOnlyKeys("status", "pause", "stop");
                 continue;
             }
             assertThat(line.getCommand() instanceof Verb)

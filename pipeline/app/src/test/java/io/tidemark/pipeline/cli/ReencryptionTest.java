@@ -78,7 +78,7 @@ final class ReencryptionTest {
         assertThat(reencrypt(0, "--finish").out()).contains("Tidemark recovery sheet", "root: ", "--full");
 
         assertThat(ReleasedRepository.digest(directory.resolve("main"))).isEqualTo(source);
-        assertThat(site.objects("new", "/index/")).isEmpty();
+        assertThat(site.objects("new", "/index/(?!sheet/)")).isEmpty();
         assertThat(system(inNew(0, "info --json")).toString().replaceAll("Bytes\":\\d+|/new", ""))
                 .isEqualTo(system(site.run(0, "info --json")).toString().replaceAll("Bytes\":\\d+|/main", ""));
         inNew(0, "verify --deep");

@@ -30,7 +30,7 @@ final class ReleasedRepositoriesTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"d375eec", "1568e9f", "63d54a3"})
+    @ValueSource(strings = {"d375eec", "1568e9f", "63d54a3", "0eb3f72"})
     void commands_onARepositoryOfAReleasedVersion_answerAsRecorded(String release) throws IOException {
         TestCommands commands = new ReleasedRepository(directory, release).commands;
         List<String> differences = new ArrayList<>();

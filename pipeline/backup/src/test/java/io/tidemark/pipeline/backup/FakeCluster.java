@@ -161,6 +161,8 @@ public final class FakeCluster {
                 .putInt(224, PAGE)
                 .putInt(228, SEGMENT.bytes())
                 .putInt(252, checksums);
+        // wal_level = replica
+        file.putInt(172, 1);
         CRC32C crc = new CRC32C();
         crc.update(file.duplicate().position(0).limit(288));
         file.putInt(288, (int) crc.getValue());

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.archive;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -12,8 +13,10 @@ import io.tidemark.pipeline.daemon.BackgroundStart;
 import io.tidemark.pipeline.host.ShellLine;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /**
  * Starts the daemon while a restore writes its files, and lets it fetch the first segments. Replay then need not wait for Java. If anything fails
@@ -49,7 +52,10 @@ public final class EarlyDaemon {
         BackgroundStart daemon =
                 next.daemon(HandParser.archiveGet(call.toArray(String[]::new)).options());
         daemon.start(rules, null);
-        daemon.awaitAnswer(context.files());
+        // Beside a restore, the daemon starts more slowly, and nobody waits for this thread.
+        while (!daemon.awaitAnswer(context.files()) && daemon.isOnItsWay()) {
+            awaitDone(Mono.delay(Duration.ofMillis(100), context.files()));
+        }
         ClusterFacts cluster = plan.draft().backup().cluster();
         call.addAll(List.of(
                 FETCH_AHEAD,

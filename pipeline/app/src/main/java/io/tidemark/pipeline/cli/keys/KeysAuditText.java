@@ -186,14 +186,14 @@ public final class KeysAuditText {
                 .backups()
                 .forEach(backup -> lines.add(
                         destruction.loses(backup)
-                                ? "    DIES      backup " + backup.label()
+                                ? "    AT RISK   backup " + backup.label()
                                         + ": a part of it, or of its WAL, is still encrypted by pg_tde"
                                 : "    NEEDED    by backup " + backup.label()
                                         + ": its rows stay readable, but it could be restored only with"
                                         + " --principal-key and --new-internal-keys"));
         destruction
                 .wal()
-                .forEach(stretch -> lines.add("    DIES      WAL " + range(stretch)
+                .forEach(stretch -> lines.add("    AT RISK   WAL " + range(stretch)
                         + (stretch.keys().size() > 1 ? ", unless another of its keys is still there" : "")
                         + "; `tidemark wal convert` ends this dependency"));
         destruction

@@ -270,7 +270,7 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      */
     public record Job(String command, String noun, Schedule schedule, Instant expectedSince) {}
 
-    /** @param kind such as {@code store}; docs/operate/monitoring.md lists the words */
+    /** @param kind such as {@code store}; docs/reference/metrics.md lists the words */
     public record Fault(Instant at, String kind, String message) {
         public static Fault of(Instant at, Throwable failure) {
             return new Fault(at, FailureWord.of(failure), SystemWords.of(failure));

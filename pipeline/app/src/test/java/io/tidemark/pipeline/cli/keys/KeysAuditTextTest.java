@@ -67,7 +67,7 @@ final class KeysAuditTextTest {
 
             assertThat(lines.get(0)).contains("except for what is still encrypted by pg_tde");
             assertThat(lines)
-                    .anyMatch(line -> line.contains("DIES      WAL 000000010000000000000003 to"))
+                    .anyMatch(line -> line.contains("AT RISK   WAL 000000010000000000000003 to"))
                     .anyMatch(line -> line.contains("IN USE    by node db1-0a1b2c for wal_keys"))
                     .last()
                     .asString()

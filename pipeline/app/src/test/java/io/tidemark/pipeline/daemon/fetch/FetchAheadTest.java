@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Found;
@@ -81,6 +82,18 @@ final class FetchAheadTest {
 
         assertThat(fetched(segment(1, 2))).isEqualTo(new Found("a"));
         assertThat(bench.fetched()).isEqualTo(content(1, 2));
+    }
+
+    @Test
+    void firstSegmentsOfARestore_waitInMemoryForItsServer() throws Exception {
+        stored(1, 1, 6);
+        ahead.expect(bench.origin(), List.of(), bench.fetcher(), WalSegmentName.parse(segment(1, 1)), null);
+        await(() -> ahead.segmentsInMemory() == 4);
+        store.names().forEach(store::uproot);
+        timer.advanceTimeBy(Duration.ofMinutes(10));
+
+        assertThat(fetched(segment(1, 1))).isEqualTo(new Found("a"));
+        assertThat(bench.fetched()).isEqualTo(content(1, 1));
     }
 
     @Test

@@ -139,7 +139,7 @@ final class MonitoringFilesTest {
                         + figure.help() + " |")
                 .collect(Collectors.joining("\n"));
 
-        assertThat(Files.readString(ROOT.resolve("docs/operate/monitoring.md"))).contains(table);
+        assertThat(Files.readString(ROOT.resolve("docs/reference/metrics.md"))).contains(table);
     }
 
     /** If this fails, copy the table from its message into the page. */

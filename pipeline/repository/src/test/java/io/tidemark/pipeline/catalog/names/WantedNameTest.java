@@ -19,7 +19,7 @@ final class WantedNameTest {
                 " shop . orders |shop.orders",
                 "\"Odd Name\"|public.\"Odd Name\"",
                 "crm.shop.\"a\"\"b.c\"|crm.shop.\"a\"\"b.c\"",
-                "Ärger|public.ärger",
+                "ÄRGER|public.\"Ärger\"",
                 "t$1_x|public.t$1_x"
             })
     void name_isReadAsSqlReadsIt(String text, String expected) {
