@@ -77,7 +77,13 @@ final class StolenKeyTest {
             assertThat(follow("4. Change").said()).contains("you may delete");
 
             oldBucket.setFaults(new FaultPlan(1, Integer.MAX_VALUE, 1, Fault.INTERNAL_ERROR));
-            cluster.run("kmip", "revoke", "--reason=key-compromise", "--name=stolen", "--yes");
+            cluster.run(
+                    "kmip",
+                    "revoke",
+                    "--set=cluster.prod.connection=" + cluster.connection(server),
+                    "--reason=key-compromise",
+                    "--name=stolen",
+                    "--yes");
             cluster.run(
                     "kmip",
                     "destroy",

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.backup.request.BackupSettings;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProxySettings;
@@ -111,19 +110,18 @@ final class ConfiguredStores implements Stores {
                 : Mono.error(() -> new StoreFailed("init in " + bucket.of(cluster.name()) + ": " + why));
     }
 
-    /** See {@link Site#hasMarker}. */
-    Mono<Boolean> hasMarker(ClusterSettings cluster, RepositorySettings repository, ObjectStore store) {
-        Mono<Boolean> marker = store.stat(ObjectNames.MARKER).hasElement();
+    /** See {@link Site#ask}. */
+    Mono<Boolean> ask(ClusterSettings cluster, RepositorySettings repository, Mono<Boolean> question) {
         if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
             return sftpServers()
                     .connection(sftp)
                     .exists(cluster.name())
-                    .flatMap(exists -> exists ? marker : Mono.just(false));
+                    .flatMap(exists -> exists ? question : Mono.just(false));
         }
         return repository.place() instanceof RepositoryPlace.Directory place
                         && Files.notExists(place.directory().resolve(cluster.name()))
                 ? Mono.just(false)
-                : marker;
+                : question;
     }
 
     /** See {@link Site#readAsOf}. */

@@ -4,6 +4,7 @@ import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.damage.DamageRecorder;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -193,7 +195,13 @@ public final class Site {
 
     /** Returns whether {@code init} has made a repository. Unlike the store, this takes a missing directory for a no. May block. */
     public Mono<Boolean> hasMarker(ClusterSettings cluster, RepositorySettings repository) {
-        return configured.hasMarker(cluster, repository, store(cluster, repository));
+        return ask(cluster, repository, store -> store.stat(ObjectNames.MARKER).hasElement());
+    }
+
+    /** Does the same for another question. */
+    public Mono<Boolean> ask(
+            ClusterSettings cluster, RepositorySettings repository, Function<ObjectStore, Mono<Boolean>> question) {
+        return configured.ask(cluster, repository, question.apply(store(cluster, repository)));
     }
 
     /** See {@link Stores#store}. */

@@ -46,6 +46,7 @@ record Primary(
         Lsn flushed,
         WalSegmentSize size,
         WalState state) {
+    private static final String UNKNOWN_SETTING = "42704";
 
     static boolean isStandby(PostgresConnection connection) {
         return "on".equals(connection.server().parameters().get("in_hot_standby"));
@@ -84,12 +85,21 @@ record Primary(
                 .filter(row -> "pg_tde.wal_encrypt".equals(row.text(0)))
                 .map(row -> String.valueOf(row.text(1)))
                 .findFirst();
-        if (setting.isPresent() && connection.isReadableOnTheWay()) {
+        if (connection.isReadableOnTheWay() && (setting.isPresent() || isSetButNotLoaded(connection))) {
             throw new RefusedForSafety(
                     connection.server().where() + " has pg_tde, and would send its WAL unencrypted over the network",
                     "connect with TLS (sslmode=verify-full), or through the server's Unix socket");
         }
         return setting.equals(Optional.of("on")) ? WalState.OPENED : WalState.PLAIN;
+    }
+
+    /** SHOW ALL hides the settings of an extension that is not loaded. The older WAL of such a server may still have rows of encrypted tables. */
+    private static boolean isSetButNotLoaded(PostgresConnection connection) {
+        return await(connection
+                .show("pg_tde.wal_encrypt")
+                .onErrorComplete(why -> why instanceof PostgresFailed refused
+                        && refused.sqlState().filter(UNKNOWN_SETTING::equals).isPresent())
+                .hasElement());
     }
 
     private static WalSegmentSize segmentSize(PostgresConnection connection) {

@@ -114,7 +114,7 @@ final class OtherRepositories {
     }
 
     private Optional<SavedRepository> next(CommandContext context) {
-        return Stream.ofNullable(newest)
+        return Optional.ofNullable(newest).stream()
                 .flatMap(known ->
                         SavedRepository.missingIn(
                                 context.effective(),

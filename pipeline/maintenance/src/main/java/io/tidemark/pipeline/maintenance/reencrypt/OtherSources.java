@@ -117,7 +117,7 @@ public final class OtherSources {
     }
 
     private static Stream<WalSegmentName> kept(Inventory system) {
-        return Stream.ofNullable(system.segmentSize())
+        return Optional.ofNullable(system.segmentSize()).stream()
                 .flatMap(system.segments()::names)
                 .filter(segment -> system.expiredWal().rangeOf(segment) == null);
     }

@@ -37,19 +37,21 @@ import reactor.core.publisher.Mono;
 public record InitOperation(Site site, ClusterSettings cluster) {
     /** Refuses an empty directory whose file system is probably not mounted. */
     public void requirePlaces() {
-        List<RepositorySettings> empty = repositories().stream()
-                .filter(one ->
-                        one.place() instanceof RepositoryPlace.Directory || one.place() instanceof RepositoryPlace.Sftp)
-                .filter(one -> !await(KeysetSpares.hasAnyKeyset(site.store(cluster, one))))
-                .toList();
-        awaitDone(Mono.fromRunnable(() -> empty.forEach(this::requirePlace)).subscribeOn(site.files()));
-        for (RepositorySettings repository : empty) {
-            if (repository.place() instanceof RepositoryPlace.Sftp
+        for (RepositorySettings repository : repositories()) {
+            boolean isOnSftp = repository.place() instanceof RepositoryPlace.Sftp;
+            if (repository.place() instanceof RepositoryPlace.Directory && !hasKeyset(repository)) {
+                awaitDone(Mono.fromRunnable(() -> requirePlace(repository)).subscribeOn(site.files()));
+            } else if (isOnSftp
                     && wasUsed(repository)
-                    && !await(site.hasMarker(cluster, repository))) {
+                    && !await(site.hasMarker(cluster, repository))
+                    && !hasKeyset(repository)) {
                 throw gone(repository);
             }
         }
+    }
+
+    private boolean hasKeyset(RepositorySettings repository) {
+        return await(site.ask(cluster, repository, KeysetSpares::hasAnyKeyset));
     }
 
     private void requirePlace(RepositorySettings repository) {

@@ -23,7 +23,7 @@ import io.tidemark.sinks.ReadOnlyStore;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 import reactor.core.publisher.Mono;
 
 /** Re-encrypts a cluster's repository into the repositories of another configuration. */
@@ -33,7 +33,7 @@ public record ReencryptOperation(Site site, ClusterSettings cluster, Site newSit
         List<RepositorySettings> newPlaces = newSite.configuration().repositories(List.of());
         newPlaces.forEach(this::requireOtherPlace);
         RepositorySettings from = site.configuration()
-                .repositories(Stream.ofNullable(request.from()).toList())
+                .repositories(Optional.ofNullable(request.from()).stream().toList())
                 .get(0);
         site.recordNoDamage();
         Map<String, Mono<Repository>> others = new LinkedHashMap<>();
