@@ -22,6 +22,7 @@ final class StandingTest {
               WARN        repository "paris" cannot be read: store away [repository-unreadable]
               not tested  pg-wal-unreadable, key-unavailable, rpo-missed, rto-missed, sheet-old, repository-behind, the content of repository "paris"
               pg_wal      3 files wait to be archived (48.0 MiB), the oldest for 42 s; 18.0 GiB free, enough for 5 h without archiving, WAL grows by 1.0 MiB/s
+              streaming   WAL is stored as the server writes it
               failures    2 store: these files were tried again
               fetched     12 files
               schedule    next backup at 2026-12-24T04:00:00Z; the last one ended 23 h ago
