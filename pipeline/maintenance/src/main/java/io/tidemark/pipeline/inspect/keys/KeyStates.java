@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.inspect.keys;
 
-import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
 import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNullElse;
 
