@@ -38,7 +38,9 @@ final class RequestCountTest implements Stores {
     private RecordingStore store;
 
     RequestCountTest(TestEnvironment environment) {
-        cluster = Cluster.of(environment);
+        cluster = System.getProperty("tidemark.pg_tde") == null
+                ? Cluster.of(environment)
+                : Cluster.encrypted(environment);
     }
 
     @BeforeEach
@@ -67,13 +69,14 @@ final class RequestCountTest implements Stores {
     }
 
     @Test
-    void incrementalBackup_downloadsEachSmallPackOnce() {
+    void incrementalBackup_makesAtMostFortyRequests() {
         cluster.backup(server);
 
         List<String> requests = requests("backup", "--checkpoint=fast");
 
         assertThat(requests).filteredOn(one -> one.matches("GET .*/pack/.*")).hasSizeLessThanOrEqualTo(2);
-        assertThat(requests).filteredOn(one -> !one.matches("LIST .*/wal/.*/")).hasSizeLessThanOrEqualTo(75);
+        // The backup lists the WAL until its last segment has arrived, which is once at best.
+        assertThat(requests).filteredOn(one -> !one.matches("LIST .*/wal/.*/")).hasSizeLessThanOrEqualTo(39);
     }
 
     @Test

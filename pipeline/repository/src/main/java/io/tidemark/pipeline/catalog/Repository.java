@@ -91,6 +91,11 @@ public final class Repository implements AutoCloseable {
                 name, requirement, store, marker, keyring, objects.witnessedBy(SealedObjects.DamageWitness.NOBODY));
     }
 
+    /** Returns the same open repository with another way to its objects. Only one of the two is closed. */
+    public Repository through(SealedObjects other) {
+        return new Repository(name, requirement, other.store(), marker, keyring, other);
+    }
+
     @Override
     public void close() {
         keyring.close();

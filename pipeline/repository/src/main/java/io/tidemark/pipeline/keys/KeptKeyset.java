@@ -63,6 +63,6 @@ public final class KeptKeyset {
     }
 
     private static OpenedKeyset keyset(Repository opened) {
-        return ((RepositoryKeyring) opened.keyring()).current();
+        return RepositoryKeyring.of(opened).current();
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.keys;
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.seal.SealingKey;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.sealed.Keyring;
 import io.tidemark.sinks.ObjectStore;
@@ -33,6 +34,11 @@ public final class RepositoryKeyring implements Keyring {
     /** Opens the keyset. Fails as {@link KeysetAccess#open}. The subscriber closes the keyring. */
     public static Mono<RepositoryKeyring> open(KeysetAccess access, ObjectStore store, RepositoryMarker marker) {
         return access.open(store, marker).map(first -> new RepositoryKeyring(access, store, marker, first));
+    }
+
+    /** Returns the keyring of a repository that {@link RepositoryAccess} has opened. */
+    public static RepositoryKeyring of(Repository repository) {
+        return (RepositoryKeyring) repository.keyring();
     }
 
     /** Opens the keyset without a listing, if {@link KeysetAccess#openRemembered} allows it. */

@@ -303,7 +303,7 @@ public final class BackupOperation {
 
     private Finished finished(BackupResult result) {
         markPublished(result);
-        List<Bookkeeping> books = opened.stream().map(Bookkeeping::new).toList();
+        List<Bookkeeping> books = stores.stream().map(RoomForWal::bookkeeping).toList();
         Optional.ofNullable(cluster.dataDirectory()).ifPresent(directory -> endGap(directory, result));
 
         List<Expired> expiry = options.afterwards() == Afterwards.EXPIRE ? expire(result, books) : List.of();

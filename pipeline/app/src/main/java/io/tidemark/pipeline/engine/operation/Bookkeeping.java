@@ -3,8 +3,10 @@ package io.tidemark.pipeline.engine.operation;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
 
+import io.tidemark.pipeline.catalog.OneListing;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -14,6 +16,7 @@ import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Lists a repository once for the work that follows a backup: the expiry, the locks, and the update of the index. For one thread at a time. */
@@ -25,11 +28,19 @@ final class Bookkeeping {
     private static final Duration PATIENCE_OF_EXPIRY = Duration.ofMinutes(10);
 
     private final Repository repository;
+    private final Repository listedOnce;
     private @Nullable RootInfo info;
+    private @Nullable RootInfo overview;
     private boolean isChanged;
 
     Bookkeeping(Repository repository) {
+        this(repository, repository.objects());
+    }
+
+    /** @param objects those of the repository, as a backup has read them */
+    Bookkeeping(Repository repository, SealedObjects objects) {
         this.repository = repository;
+        this.listedOnce = repository.through(OneListing.of(objects, ""));
     }
 
     Repository repository() {
@@ -43,10 +54,21 @@ final class Bookkeeping {
         return info;
     }
 
+    /** Returns the same with fewer requests, unless an expiry or the locks need {@link #info} anyway. Nothing is deleted because of it. */
+    private RootInfo overview() {
+        if (info != null || !repository.store().capabilities().retention().isZero()) {
+            return info();
+        }
+        if (overview == null) {
+            overview = RootInfo.withPacks(listedOnce);
+        }
+        return overview;
+    }
+
     /** Whether a backup that a person has expired waits to be deleted; false if the repository cannot be listed. */
     boolean hasExpiredByLabel() {
         try {
-            return Expiry.isAskedFor(info());
+            return Expiry.isAskedFor(overview());
         } catch (StoreException | TidemarkException notNow) {
             return false;
         }
@@ -65,7 +87,7 @@ final class Bookkeeping {
 
     /** An expiry asks each segment that the index does not know, so it loses no time by waiting for the index. */
     void prepareExpiry(Site site) {
-        updateIndex(site, PATIENCE_OF_EXPIRY);
+        updateIndex(site, this::info, PATIENCE_OF_EXPIRY);
     }
 
     /** Updates the index unless an expiry has done that, renews the spare of the keyset, and fills the reserve. */
@@ -74,14 +96,14 @@ final class Bookkeeping {
                 .spares(repository.store())
                 .renew(repository, site.clock().instant());
         if (!isChanged) {
-            updateIndex(site, INDEX_PATIENCE);
+            updateIndex(site, this::overview, INDEX_PATIENCE);
         }
         new Reserve(repository).fill(site.random(), site.clock().instant());
     }
 
     /** Adds new backups, WAL and captures to the index. If that fails or takes too long, the next run does it. */
-    private void updateIndex(Site site, Duration patience) {
-        awaitDone(sequential(this::info)
+    private void updateIndex(Site site, Callable<RootInfo> listing, Duration patience) {
+        awaitDone(sequential(listing)
                 .flatMap(listed ->
                         sequential(() -> index(listed, site.clock().instant())).timeout(patience, site.cpu()))
                 .onErrorComplete());
@@ -93,7 +115,9 @@ final class Bookkeeping {
         for (int i = listed.systems().size() - 1; i >= 0; i--) {
             added += listed.systems().get(i).indexWal(MOST_INDEXED);
         }
-        listed.systems().forEach(system -> new KeyAudit().updateIndex(repository, system.system(), now));
+        listed.systems()
+                .forEach(system ->
+                        new KeyAudit().updateIndex(info == null ? listedOnce : repository, system.system(), now));
         return added;
     }
 }

@@ -46,6 +46,10 @@ final class RoomForWal extends ForwardingStore {
         this.repository = repository;
     }
 
+    Bookkeeping bookkeeping() {
+        return new Bookkeeping(repository, target().objects());
+    }
+
     BackupTarget target() {
         return new BackupTarget(
                 repository.name(),

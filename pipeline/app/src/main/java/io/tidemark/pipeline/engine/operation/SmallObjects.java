@@ -1,31 +1,44 @@
 package io.tidemark.pipeline.engine.operation;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.tidemark.pipeline.catalog.SmallObject;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ForwardingStore;
+import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoredObject;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The store of one backup, which reads its parent's manifest and small packs several times, whole and in ranges. This downloads each of
+ * The store of one backup, which reads manifests, small packs and pg_tde's key files several times, whole and in ranges. This downloads each of
  * them once. They are never replaced, and stay encrypted here. Listings, which decide what exists, always go to the store.
  */
 final class SmallObjects extends ForwardingStore {
-    private static final long MOST_EACH = 4 << 20;
-    private static final long MOST_TOGETHER = 8 << 20;
-    private static final Set<CatalogName.Kind> KINDS = Set.of(CatalogName.Kind.MANIFEST, CatalogName.Kind.PACK);
+    private static final int MOST_EACH = 4 << 20;
+    private static final int MOST_TOGETHER = 8 << 20;
+    private static final int MOST_NAMES = 10_000;
 
-    private final Map<ObjectName, StoredObject> listed = new HashMap<>();
+    /** The limit for an object that no listing has shown, so that its size is not known. */
+    private static final int MOST_UNLISTED = 512 << 10;
+
+    /** The objects that may be kept, with the most bytes that each may have. Listings end with the newest ones. */
+    private final Map<ObjectName, Integer> candidates = new LinkedHashMap<>();
+
     private final Map<ObjectName, Mono<byte[]>> contents = new HashMap<>();
     private long room = MOST_TOGETHER;
 
@@ -35,24 +48,54 @@ final class SmallObjects extends ForwardingStore {
 
     @Override
     public Flux<StoredObject> list(String prefix) {
-        return super.list(prefix).doOnNext(this::note);
+        return super.list(prefix).doOnNext(object -> {
+            if (object.sizeBytes() <= MOST_EACH
+                    && is(object.name(), CatalogName.Kind.MANIFEST, CatalogName.Kind.PACK)) {
+                note(object.name(), (int) object.sizeBytes());
+            }
+        });
     }
 
-    private synchronized void note(StoredObject object) {
-        if (object.sizeBytes() <= MOST_EACH
-                && ObjectNames.parse(object.name())
-                        .filter(name -> KINDS.contains(name.kind()))
-                        .isPresent()) {
-            listed.put(object.name(), object);
+    /** After a put, the object is read again, because its caller compares what the store has now. */
+    @Override
+    public Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body) {
+        return super.putIfAbsent(name, body).doFirst(() -> forget(name)).doOnNext(outcome -> {
+            if (is(name, CatalogName.Kind.MANIFEST, CatalogName.Kind.CAPTURE, CatalogName.Kind.CAPTURE_KEYS)) {
+                note(name, MOST_UNLISTED);
+            }
+        });
+    }
+
+    private static boolean is(ObjectName name, CatalogName.Kind... kinds) {
+        return ObjectNames.parse(name)
+                .filter(one -> List.of(kinds).contains(one.kind()))
+                .isPresent();
+    }
+
+    private synchronized void note(ObjectName name, int mostBytes) {
+        candidates.put(name, mostBytes);
+        if (candidates.size() > MOST_NAMES) {
+            candidates.remove(candidates.keySet().iterator().next());
         }
     }
 
-    /** Empty for an object that is not kept. A failure is not kept either. */
+    private synchronized void forget(ObjectName name) {
+        candidates.remove(name);
+        contents.remove(name);
+    }
+
+    /** Empty for an object that is not kept. A failure of the store is not kept either. */
     private synchronized Mono<byte[]> content(ObjectName name) {
-        StoredObject object = listed.get(name);
-        if (object != null && object.sizeBytes() <= room && !contents.containsKey(name)) {
-            room -= object.sizeBytes();
-            contents.put(name, Buffers.bytes(super.get(name)).cacheInvalidateIf(any -> false));
+        Integer mostBytes = candidates.get(name);
+        if (mostBytes != null && mostBytes <= room && !contents.containsKey(name)) {
+            room -= mostBytes;
+            contents.put(
+                    name,
+                    SmallObject.read(store(), name, mostBytes)
+                            .map(bytes -> Optional.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(bytes))))
+                            .onErrorReturn(IntegrityFailed.class, Optional.empty())
+                            .cacheInvalidateIf(any -> false)
+                            .flatMap(Mono::justOrEmpty));
         }
         return contents.getOrDefault(name, Mono.empty());
     }

@@ -10,6 +10,8 @@ import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.wal.HistoryFiles;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -102,7 +104,12 @@ public final class ServerTimeline {
     }
 
     private Mono<TimelineHistory> history(BackupTarget target, TimelineId timeline) {
-        return StoredHistory.read(target.objects(), session.server().system(), timeline)
+        SystemIdentifier system = session.server().system();
+        // One listing shows that there is neither the file nor a second object.
+        return target.objects()
+                .names(ObjectNames.history(system, timeline).value())
+                .next()
+                .flatMap(any -> StoredHistory.read(target.objects(), system, timeline))
                 .map(StoredHistory::history)
                 .onErrorResume(ObjectMissing.class, e -> Mono.empty())
                 // An object that Tidemark did not write says nothing about this server.

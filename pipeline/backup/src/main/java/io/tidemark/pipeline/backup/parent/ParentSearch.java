@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.OneListing;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
@@ -19,6 +20,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -37,6 +39,10 @@ public final class ParentSearch {
 
     private final BackedUpCluster origin;
     private final List<SealedObjects> repositories;
+
+    /** The same repositories, of which the first one is listed only once. So each search needs a new object of this class. */
+    private final List<SealedObjects> searched;
+
     private final SealedObjects first;
     private final IndexRoom room;
     private final BackupFormat format;
@@ -47,7 +53,9 @@ public final class ParentSearch {
         this.format = format;
         this.origin = origin;
         this.repositories = List.copyOf(repositories);
-        this.first = repositories.get(0);
+        this.first = OneListing.of(repositories.get(0), ObjectNames.backupPrefix(origin.system()));
+        this.searched =
+                Stream.concat(Stream.of(first), repositories.stream().skip(1)).toList();
     }
 
     /**
@@ -73,10 +81,10 @@ public final class ParentSearch {
     }
 
     private Mono<EarlierPages> withInterrupted(EarlierPages found, Instant now) {
-        return new InterruptedBackups(origin.system(), repositories)
+        return new InterruptedBackups(origin.system(), searched)
                 .packs(found.parent(), now)
                 .filter(packs -> !packs.isEmpty())
-                .flatMap(packs -> found.with(packs, first, origin, room))
+                .flatMap(packs -> found.with(packs, repositories.get(0), origin, room))
                 .defaultIfEmpty(found)
                 .onErrorResume(PackIndexes::isExpected, unreadable -> Mono.just(found));
     }
@@ -150,12 +158,12 @@ public final class ParentSearch {
         return manifest(header.label())
                 .publishOn(room.files(), LINES_AHEAD)
                 .collect(() -> new ParentReading(origin.system(), room), ParentReading::accept)
-                .delayUntil(reading -> Flux.fromIterable(repositories)
+                .delayUntil(reading -> Flux.fromIterable(searched)
                         .transform(inTurn(
                                 repository -> requireManifest(repository, header.label())
                                         .then(reading.requirePacks(repository)),
                                 1)))
-                .map(reading -> reading.pages(header, first));
+                .map(reading -> reading.pages(header, repositories.get(0)));
     }
 
     private Mono<Void> requireManifest(SealedObjects repository, BackupLabel label) {

@@ -58,18 +58,18 @@ final class BackupRace {
             }
             looks++;
             next = now.plus(AGAIN);
-            return requireNone(other -> other.label().compareTo(label) < 0);
+            return requireNone(other -> other.compareTo(label) < 0);
         });
     }
 
-    private Mono<Void> requireNone(Predicate<Intent> counts) {
+    private Mono<Void> requireNone(Predicate<BackupLabel> counts) {
         return Mono.defer(() -> {
             if (claim.rivals() == BackupParts.Rivals.IGNORED) {
                 return Mono.empty();
             }
             Instant now = clock.instant();
-            return RunningBackups.alive(objects, system, now)
-                    .filter(other -> isRival(other.intent()) && counts.test(other.intent()))
+            return RunningBackups.alive(objects, system, now, counts)
+                    .filter(other -> isRival(other.intent()))
                     .collectList()
                     .flatMap(others -> others.isEmpty() ? Mono.empty() : Mono.error(busy(others.get(0))));
         });

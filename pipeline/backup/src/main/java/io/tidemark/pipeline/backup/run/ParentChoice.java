@@ -26,15 +26,7 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
         return Mono.defer(() -> {
             IndexRoom room = new IndexRoom(
                     parts.settings().indexBytes(), parts.settings().spillDirectory(), parts.files());
-            return choose(
-                            new ParentSearch(
-                                    origin,
-                                    repositories(),
-                                    room,
-                                    parts.settings().format()),
-                            now,
-                            MOST_CHOICES)
-                    .delayUntil(found -> examined(found, room, now));
+            return choose(room, now, MOST_CHOICES).delayUntil(found -> examined(found, room, now));
         });
     }
 
@@ -56,7 +48,9 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
      * Puts an intent that names what was found, and only then asks whether that is to be removed. A process that removes backups first marks them
      * and then looks for intents, so one of the two sees the other.
      */
-    private Mono<EarlierPages> choose(ParentSearch search, Instant now, int most) {
+    private Mono<EarlierPages> choose(IndexRoom room, Instant now, int most) {
+        ParentSearch search =
+                new ParentSearch(origin, repositories(), room, parts.settings().format());
 
         Mono<EarlierPages> searched = most == 0
                 ? Mono.just(EarlierPages.none("earlier backups were removed just now"))
@@ -64,6 +58,6 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
         return searched.doOnNext(intents::buildOn)
                 .delayUntil(found -> intents.keep())
                 .flatMap(found ->
-                        search.isKept(found).flatMap(kept -> kept ? Mono.just(found) : choose(search, now, most - 1)));
+                        search.isKept(found).flatMap(kept -> kept ? Mono.just(found) : choose(room, now, most - 1)));
     }
 }

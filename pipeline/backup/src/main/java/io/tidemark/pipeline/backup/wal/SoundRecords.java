@@ -5,12 +5,14 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.request.BackupTarget;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.util.List;
@@ -25,14 +27,21 @@ import reactor.core.publisher.Mono;
 public record SoundRecords(Header backup, WalArrival.Span span) {
     private static final int AT_ONCE = 16;
 
-    /** Fails with {@link IntegrityFailed} if there is such a record. It reads only metadata. */
+    /** Fails with {@link IntegrityFailed} if there is such a record, and also if the last segment cannot be opened. It reads only metadata. */
     public Mono<Void> requireIn(BackupTarget target) {
         WalSegmentSize size = backup.cluster().segmentSize();
-        StoredSegments stored =
-                new ArchivedLog(target.objects(), backup.cluster().systemIdentifier(), size).indexedSegments();
-        return Flux.fromStream(() -> new LogSpan(span.first(), span.last()).names(size, LogSpan.Order.OLDEST_FIRST))
+        SystemIdentifier system = backup.cluster().systemIdentifier();
+        LogSpan all = new LogSpan(span.first(), span.last());
+        StoredSegments stored = new StoredSegments(target.objects(), system);
+        StoredSegments earlier =
+                all.count(size) <= AT_ONCE ? stored : new ArchivedLog(target.objects(), system, size).indexedSegments();
+        return Flux.fromStream(() -> all.names(size, LogSpan.Order.OLDEST_FIRST))
                 .transform(sideBySideInOrder(
-                        segment -> stored.find(segment).onErrorComplete(Unreadable::isAboutOneObject), AT_ONCE, 1))
+                        segment -> segment.equals(span.last())
+                                ? stored.find(segment).onErrorComplete(ForeignObject.class)
+                                : earlier.find(segment).onErrorComplete(Unreadable::isAboutOneObject),
+                        AT_ONCE,
+                        1))
                 .flatMapIterable(form -> LogFactsField.atLeast(form.facts())
                         .map(LogFacts::damage)
                         .orElse(List.of()))

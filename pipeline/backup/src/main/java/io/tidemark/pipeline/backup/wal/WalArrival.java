@@ -15,7 +15,6 @@ import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.DeadlinePassed;
-import io.tidemark.pipeline.failure.ForeignObject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,23 +102,12 @@ public final class WalArrival {
                     .switchIfEmpty(meanwhile.then(Mono.empty()))
                     .repeatWhenEmpty(
                             Integer.MAX_VALUE,
-                            looks -> looks.transform(inTurn(look -> Mono.delay(pause(look), timer), 1)))
-                    .flatMap(late -> readable(targets, late, span).thenReturn(late));
+                            looks -> looks.transform(inTurn(look -> Mono.delay(pause(look), timer), 1)));
         });
     }
 
     private static Duration pause(long look) {
         return Duration.ofMillis(Math.min(LONGEST_PAUSE_MILLIS, (look + 1) * PAUSE_STEP_MILLIS));
-    }
-
-    /** Opens the last segment, because a name alone does not prove that an object can be read. */
-    private Mono<Void> readable(List<BackupTarget> targets, List<BackupTarget> late, Span span) {
-        return Flux.fromIterable(targets)
-                .filter(target -> !late.contains(target))
-                .transform(inTurn(target -> new StoredSegments(target.objects(), system)
-                        .find(span.last())
-                        .onErrorComplete(ForeignObject.class)))
-                .then();
     }
 
     /** Looks once at each incomplete repository. Emits when the waiting is over. */

@@ -46,6 +46,15 @@ final class CaptureIndex {
 
     /** @param most how many captures are read at most; the others are left out */
     CaptureIndex(Repository repository, SystemIdentifier system, int most) {
+        this(repository, system, 0, most);
+    }
+
+    /** Adds new captures to the index. It reads none of them until there are enough. */
+    static void update(Repository repository, SystemIdentifier system, int most, Instant now) {
+        new CaptureIndex(repository, system, MOST_NEW, most).keep(now);
+    }
+
+    private CaptureIndex(Repository repository, SystemIdentifier system, int least, int most) {
         this.document = new IndexDocument(repository.objects(), "captures/" + system);
         Map<String, String> versions = new HashMap<>();
         List<StoredObject> listed = new ArrayList<>();
@@ -71,6 +80,9 @@ final class CaptureIndex {
         captures.keySet()
                 .retainAll(listed.stream().map(StoredObject::name).map(key).collect(Collectors.toSet()));
         listed.removeIf(object -> captures.containsKey(key.apply(object.name())));
+        if (listed.size() < least) {
+            return;
+        }
         for (Capture read :
                 new CaptureReading(repository, system).captures(listed.subList(0, Math.min(most, listed.size())))) {
             captures.put(key.apply(ObjectNames.capture(system, read.node(), read.name())), read);
@@ -84,7 +96,7 @@ final class CaptureIndex {
         return Captured.of(List.copyOf(captures.values()), keys);
     }
 
-    void keep(Instant now) {
+    private void keep(Instant now) {
         if (added < MOST_NEW) {
             return;
         }

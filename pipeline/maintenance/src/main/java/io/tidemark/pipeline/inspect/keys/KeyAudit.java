@@ -118,7 +118,7 @@ public final class KeyAudit {
 
     /** Adds new captures to the index from which {@link #brief} answers. Fails with the store's errors. */
     public void updateIndex(Repository repository, SystemIdentifier system, Instant now) {
-        new CaptureIndex(repository, system, MOST_INDEXED).keep(now);
+        CaptureIndex.update(repository, system, MOST_INDEXED, now);
     }
 
     /** Audits one backup and the WAL that makes it consistent. Empty if the system has no keys of pg_tde. */

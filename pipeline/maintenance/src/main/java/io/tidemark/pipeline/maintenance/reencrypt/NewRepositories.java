@@ -164,7 +164,7 @@ public final class NewRepositories implements AutoCloseable {
     }
 
     private Generation generation() {
-        return ((RepositoryKeyring) first().keyring()).current().generation();
+        return RepositoryKeyring.of(first()).current().generation();
     }
 
     InitReport sheet(String cluster) {

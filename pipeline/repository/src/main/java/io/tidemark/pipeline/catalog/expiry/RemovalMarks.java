@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.expiry;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -54,8 +56,9 @@ public final class RemovalMarks {
     /** Lists the marks of a system. */
     public static RemovalMarks of(SealedObjects objects, SystemIdentifier system) {
         RemovalMarks marks = new RemovalMarks(objects, system);
-        awaitDone(objects.names(ObjectNames.holdPrefix(system)).doOnNext(marks::add));
-        awaitDone(objects.names(ObjectNames.tombstonePrefix(system)).doOnNext(marks::add));
+        awaitDone(Flux.just(ObjectNames.holdPrefix(system), ObjectNames.tombstonePrefix(system))
+                .transform(sideBySide((String prefix) -> objects.names(prefix), 2))
+                .doOnNext(marks::add));
         return marks;
     }
 

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -53,9 +54,15 @@ public final class RunningBackups {
      * the store's errors.
      */
     public static Flux<SignOfLife> alive(SealedObjects objects, SystemIdentifier system, Instant now) {
+        return alive(objects, system, now, any -> true);
+    }
+
+    /** Does the same for some labels. The intents of the others are not read. */
+    public static Flux<SignOfLife> alive(
+            SealedObjects objects, SystemIdentifier system, Instant now, Predicate<BackupLabel> wanted) {
         return objects.names(ObjectNames.backupPrefix(system))
                 .collect(RunningBackups::new, RunningBackups::add)
-                .flatMapMany(found -> Flux.fromIterable(found.unfinished(system))
+                .flatMapMany(found -> Flux.fromIterable(found.unfinished(system, wanted))
                         .transform(sideBySideInOrder(name -> read(objects, name), AT_ONCE, 1))
                         .filter(sign -> sign.intent().deadline().isAfter(now)
                                 && sign.until().isAfter(now))
@@ -73,9 +80,9 @@ public final class RunningBackups {
         }
     }
 
-    private List<ObjectName> unfinished(SystemIdentifier system) {
+    private List<ObjectName> unfinished(SystemIdentifier system, Predicate<BackupLabel> wanted) {
         return intents.entrySet().stream()
-                .filter(entry -> !ended.contains(entry.getKey()))
+                .filter(entry -> !ended.contains(entry.getKey()) && wanted.test(entry.getKey()))
                 .map(entry -> ObjectNames.intent(system, entry.getKey(), entry.getValue()))
                 .toList();
     }

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -243,7 +244,7 @@ public final class RehearseOperation {
     }
 
     private static String problem(RuntimeException failure) {
-        String words = SystemWords.of(failure).replace("\nHINT: ", ". HINT: ");
+        String words = HintedMessage.inOneLine(SystemWords.of(failure));
         return words.length() > LONGEST_PROBLEM ? words.substring(0, LONGEST_PROBLEM) + "…" : words;
     }
 

@@ -168,7 +168,7 @@ public record SheetOperation(Site site, ClusterSettings cluster) {
     }
 
     private static Generation generation(Repository repository) {
-        return ((RepositoryKeyring) repository.keyring()).current().generation();
+        return RepositoryKeyring.of(repository).current().generation();
     }
 
     private Repository open(RepositorySettings settings) {
