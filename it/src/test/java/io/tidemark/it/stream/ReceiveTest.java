@@ -261,6 +261,14 @@ final class ReceiveTest {
 
         try (NetworkPort port = NetworkPort.leadingTo(server.port());
                 Connection session = server.connect()) {
+            if (!cluster.isEncrypted()) {
+                // It asks for a setting that may not exist only if the cluster has archived key files of pg_tde.
+                String system = Cluster.text(session, "SELECT system_identifier FROM pg_control_system()");
+                Cluster.archiveEverything(session);
+                Files.createFile(
+                        Files.createDirectory(cluster.repository("local").resolve("prod/" + system + "/tde"))
+                                .resolve("keys"));
+            }
             String connection = cluster.connection(server) + " " + port.conninfo();
             Programs.Outcome refused = cluster.start(
                             "receive", "--set", "cluster.prod.receive.connection=" + connection)

@@ -55,7 +55,6 @@ record Primary(
     /** Looks at a server, and stores the history file of its timeline. Fails if its WAL does not belong into the repositories. */
     static Primary of(PostgresConnection connection, Targets targets, Receiver.Tools tools) {
         String where = connection.server().where();
-        WalState state = encryption(connection);
         if (await(connection.show("archive_mode")).equals("off")) {
             throw new RefusedForSafety(
                     where + " has archive_mode = off, as a restored copy has",
@@ -63,6 +62,7 @@ record Primary(
         }
         SystemIdentification found = await(connection.identifySystem());
         SystemIdentifier system = new SystemIdentifier(found.systemIdentifier());
+        WalState state = encryption(connection, targets, system);
         targets.all()
                 .forEach(repository -> awaitDone(Systems.requireAdmitted(
                         repository, system, connection.server().majorVersion())));
@@ -79,18 +79,25 @@ record Primary(
     }
 
     /** The rows of encrypted tables are plain in the stream, also if the WAL itself is not encrypted. */
-    private static WalState encryption(PostgresConnection connection) {
+    private static WalState encryption(PostgresConnection connection, Targets targets, SystemIdentifier system) {
         // A question for this setting alone would leave an error in the log of a server without pg_tde.
         Optional<String> setting = await(connection.query("SHOW ALL")).rows().stream()
                 .filter(row -> "pg_tde.wal_encrypt".equals(row.text(0)))
                 .map(row -> String.valueOf(row.text(1)))
                 .findFirst();
-        if (connection.isReadableOnTheWay() && (setting.isPresent() || isSetButNotLoaded(connection))) {
+        if (connection.isReadableOnTheWay()
+                && (setting.isPresent() || (hasKeyFiles(targets, system) && isSetButNotLoaded(connection)))) {
             throw new RefusedForSafety(
                     connection.server().where() + " has pg_tde, and would send its WAL unencrypted over the network",
                     "connect with TLS (sslmode=verify-full), or through the server's Unix socket");
         }
         return setting.equals(Optional.of("on")) ? WalState.OPENED : WalState.PLAIN;
+    }
+
+    private static boolean hasKeyFiles(Targets targets, SystemIdentifier system) {
+        return targets.all().stream()
+                .anyMatch(repository ->
+                        await(repository.objects().names(system + "/tde/").hasElements()));
     }
 
     /** SHOW ALL hides the settings of an extension that is not loaded. The older WAL of such a server may still have rows of encrypted tables. */
