@@ -72,6 +72,7 @@ final class Ageing {
         assertThat(history.must(List.of("timeline")).said())
                 .contains("wal_level was minimal")
                 .doesNotContain("tidemark-check-");
+        assertThat(history.must(List.of("timeline", "--json")).said()).contains("tidemark-check-");
         new Restores(history)
                 .copy(new Target(
                         List.of("--time", moment.time().toString()), List.of(moment), moment.timeline(), any -> true));

@@ -151,7 +151,7 @@ final class MapSection {
                         : "the last on "
                                 + PageTime.exact(gaps.get(gaps.size() - 1).from()));
         List<RestorePoint> points = map.lanes().stream()
-                .flatMap(lane -> lane.restorePoints().stream())
+                .flatMap(lane -> lane.pointsOfUsers().stream())
                 .sorted(Comparator.comparing(RestorePoint::at))
                 .toList();
         fact(

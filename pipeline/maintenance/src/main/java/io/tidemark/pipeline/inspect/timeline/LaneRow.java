@@ -75,7 +75,7 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
         lane.backups()
                 .forEach(backup -> rows.add(new LaneRow(
                         backup.end(), null, Kind.BACKUP, backup.kind().toString(), text(lane, backup), "")));
-        lane.restorePoints()
+        lane.pointsOfUsers()
                 .forEach(point -> rows.add(new LaneRow(
                         point.at(),
                         null,

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.inspect.find.LogEvent;
+import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -125,6 +126,13 @@ public record RecoveryMap(
         Lane withDrops(List<LogEvent> found) {
             return new Lane(
                     system, timeline, fork, from, lastCommit, spans, gaps, backups, restorePoints, keyRotations, found);
+        }
+
+        /** Returns the restore points that are drawn. Those of {@code check} would fill the picture. */
+        public List<RestorePoint> pointsOfUsers() {
+            return restorePoints.stream()
+                    .filter(point -> !point.name().startsWith(LogFacts.POINT_OF_CHECK))
+                    .toList();
         }
 
         public boolean isRestorable(Instant moment) {

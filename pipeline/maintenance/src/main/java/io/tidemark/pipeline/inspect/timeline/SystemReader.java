@@ -232,7 +232,6 @@ final class SystemReader {
         // WAL that two timelines share is in the segments of both. Its restore points belong to the earlier one.
         TreeMap<Lsn, RecoveryMap.RestorePoint> points = new TreeMap<>();
         found.forEach(segment -> segment.facts().restorePoints().stream()
-                .filter(point -> !point.name().startsWith(LogFacts.POINT_OF_CHECK))
                 .filter(point -> history(segment.segment().timeline())
                         .ownerOf(point.lsn())
                         .equals(timeline))
