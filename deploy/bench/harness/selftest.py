@@ -11,7 +11,9 @@ import sys
 import tempfile
 import threading
 import unittest
+from xml.etree import ElementTree
 
+from harness import chart
 from harness.bucket import Relay
 from harness.figures import Figure, alternated, paired_ratio
 from harness.measure import MemoryWatch, RunFailed, run, tree_cpu
@@ -205,10 +207,31 @@ class Mistakes(unittest.TestCase):
         self.assertRegex(self.refusal("stack"), "pg_tde_restore_encrypt: .*with pg_tde")
 
 
+class Charts(unittest.TestCase):
+    def ratios(self, **seconds):
+        with tempfile.NamedTemporaryFile("w") as file:
+            print(json.dumps({"machine": {}}), file=file)
+            for tool, times in seconds.items():
+                for step, wall in zip(chart.STEPS, times):
+                    print(json.dumps({"kind": "timed", "round": 0, "participant": tool, "scenario": step, "wall": wall}), file=file, flush=True)
+            return chart.ratios(file.name)
+
+    def test_restore_and_replay_count_together(self):
+        self.assertEqual(self.ratios(Tidemark=[1, 4, 3, 5, 1, 2], pgBackRest=[2, 2, 3, 2, 6]), [0.5, 2, 1, 0.75, 0.25])
+
+    def test_an_interrupted_round_gives_no_figure(self):
+        self.assertRaises(ValueError, self.ratios, Tidemark=[1] * 6, pgBackRest=[1] * 4)
+
+    def test_a_name_stays_text(self):
+        texts = list(ElementTree.fromstring(chart.svg({"<1 GB & far": [0.5, 2, 1, 0.75, 0.25]})).itertext())
+        self.assertIn("<1 GB & far", texts)
+        self.assertIn("0.75", texts)
+
+
 def run_all():
     """Runs the tests. Returns 0 if all pass."""
     suite = unittest.TestSuite()
-    for case in (Figures, Runs, Signals, Relays, Mistakes):
+    for case in (Figures, Charts, Runs, Signals, Relays, Mistakes):
         suite.addTests(unittest.defaultTestLoader.loadTestsFromTestCase(case))
     said = io.StringIO()
     with contextlib.redirect_stderr(said):

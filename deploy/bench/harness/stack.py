@@ -11,17 +11,17 @@ import signal
 import time
 from typing import Any
 
+from .chart import ARCHIVE, FULL, INCREMENTAL, REPLAY, RESTORE, STARTED, STEPS
 from .figures import alternated
 from .keyserver import KeyServer
 from .measure import TICK, RunFailed
 from .report import Results, table
 from .scenarios import change_rows
-from .server import BULK, READINGS, Server, command
+from .server import BULK, PORT, READINGS, USER, Server, command
 from .stack_tools import PgBackRestOnStack, TidemarkOnStack, WarmTidemark
 
 Participant = TidemarkOnStack | PgBackRestOnStack
 
-FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY = STEPS = ("full backup", "incremental backup", "segments in", "restore", "replay")
 # Reading the large tables sets hint bits. That adds WAL after the last commit, as a nightly vacuum does.
 HINT_BITS = "SELECT count(filler) FROM pgbench_accounts; SELECT count(r) FROM reading r"
 ROWS = "SELECT (SELECT count(*) FROM pgbench_history), (SELECT max(id) FROM reading)"
@@ -69,7 +69,7 @@ class Stack:
             for tool in participants:
                 tool.close()
             self.server.close()
-        for step in STEPS:
+        for step in (one for one in STEPS if any(line["scenario"] == one for line in self.results.lines)):
             self.results.show(f"\n**{step}**, {rounds} rounds\n\n" + table(self.results.lines, step, ("s", 1)))
 
     def _make(self) -> None:
@@ -79,6 +79,7 @@ class Stack:
         place = f"'127.0.0.1', {self.keys.port}, '{files.certificate}', '{files.key}', '{files.authority}'"
         server.encrypt(f"pg_tde_add_global_key_provider_kmip('keys', {place})")
         server.configure("pg_tde.wal_encrypt = on")
+        server.configure(f"unix_socket_directories = '{server.sockets}'")
         server.start()
         print("bench: making a database", flush=True)
         server.pgbench("-i", "-q", "-s", str(self.given.scale))
@@ -122,6 +123,9 @@ class Stack:
             self.results.show(f"| {when} | not printed | |" if seconds is None else f"| {when} | {seconds} s | {seconds / measured:.2f} |")
 
     def _back_up(self, tool: Participant) -> None:
+        # On a server that archives, the daemon is running when a backup begins.
+        self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
+        self.server.archived()
         self._step(FULL, tool, tool.backup())
         change_rows(self.server, 100, in_ranges=True)
         self.server.sql("CHECKPOINT")
@@ -140,7 +144,19 @@ class Stack:
         self._step(RESTORE, tool, tool.restore(self.copy))
         self._replay(tool, tool.name, rows)
         if isinstance(tool, PgBackRestOnStack):
-            self._replay_alone(tool, rows)
+            if not self.given.no_floor:
+                self._replay_alone(tool, rows)
+        elif not self.given.predictions:
+            self._restore_and_start(tool, rows)
+
+    def _restore_and_start(self, tool: TidemarkOnStack, rows: str) -> None:
+        """The command starts the daemon early. It also tries each database at the end, which the other steps do not."""
+        self._empty_copy()
+        self._step(STARTED, tool, tool.restore(self.copy) + " " + shlex.join(["--start", "--pg-bin", self.given.postgres, "--port", str(PORT + 1)]))
+        ask = [self.server.program("psql"), "-XAt", "-h", self.server.sockets, "-p", str(PORT + 1), "-U", USER, "-c", ROWS, "postgres"]
+        if command(ask).strip() != rows:
+            raise RunFailed(f"{tool.name} has recovered other rows than {rows}")
+        command([self.server.program("pg_ctl"), "stop", "-D", self.copy, "-m", "immediate"])
 
     def _write_backlog(self, tool: Participant) -> str:
         """Writes WAL that the archiver may not take yet. Returns the rows that a recovery must find."""
@@ -193,7 +209,8 @@ class Stack:
 
     def _step(self, step: str, tool: Participant, shell: str, name: str = "") -> None:
         """Daemons and servers outlive the command, so this does not wait for the processes that it leaves behind."""
-        tool.cool_down()
+        if step not in (FULL, INCREMENTAL):
+            tool.cool_down()
         os.sync()
         stored, cpu, begun = tool.stored(), machine_cpu(), time.monotonic()
         if isinstance(tool, WarmTidemark):

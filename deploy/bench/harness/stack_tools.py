@@ -13,7 +13,7 @@ from .tools import PgBackRestBucket, TidemarkBucket
 
 
 class TidemarkOnStack(TidemarkBucket):
-    """Its own key is at the key server too. The first archive_command starts a daemon, which is stopped before each measurement."""
+    """Its own key is at the key server too. The first archive_command starts a daemon, which is stopped before each step but the backups."""
 
     def __init__(self, keys: KeyServer, *others: Any) -> None:
         super().__init__(*others)

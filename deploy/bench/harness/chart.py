@@ -1,0 +1,73 @@
+"""Draws the results of `bench stack` as an SVG: Tidemark's time divided by pgBackRest's, for each step and each run."""
+
+import json
+import math
+from html import escape
+from typing import Any
+
+from .figures import paired_ratio
+
+FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY, STARTED = STEPS = (
+    "full backup", "incremental backup", "segments in", "restore", "replay", "restore --start")
+
+# A row has its title, Tidemark's steps, and the steps of pgBackRest that do the same.
+ROWS = (
+    ("Full backup", [FULL], [FULL]),
+    ("Incremental backup", [INCREMENTAL], [INCREMENTAL]),
+    ("Archiving", [ARCHIVE], [ARCHIVE]),
+    ("Restore and replay", [RESTORE, REPLAY], [RESTORE, REPLAY]),
+    ("The same with --start", [STARTED], [RESTORE, REPLAY]),
+)
+COLOURS = ("#14476e", "#4f9bc9", "#d9922e", "#77808a")
+WIDTH, LEFT, RIGHT, TOP, BAR, GAP = 720, 180, 660, 100, 17, 14
+
+
+def _seconds(lines: list[dict[str, Any]], participant: str, steps: list[str]) -> dict[int, float]:
+    """Returns the time of these steps together, for each round that has them all."""
+    rounds: dict[int, list[float]] = {}
+    for line in lines:
+        if line.get("participant") == participant and line["kind"] == "timed" and line["scenario"] in steps:
+            rounds.setdefault(line["round"], []).append(line["wall"])
+    return {number: sum(times) for number, times in rounds.items() if len(times) == len(steps)}
+
+
+def ratios(path: str) -> list[float]:
+    """Returns the ratio for each of ROWS from a file of results. Raises ValueError if it lacks one."""
+    with open(path, encoding="utf-8-sig") as file:
+        lines = [json.loads(line) for line in file if line.strip()]
+    found = [paired_ratio(_seconds(lines, "Tidemark", ours), _seconds(lines, "pgBackRest", theirs)) for _, ours, theirs in ROWS]
+    if None in found:
+        raise ValueError("it has no whole round of both tools")
+    return found
+
+
+def _text(x: float, y: float, words: str, style: str = "") -> str:
+    return f'<text x="{x:.0f}" y="{y:.0f}" {style}>{escape(words)}</text>'
+
+
+def svg(runs: dict[str, list[float]]) -> str:
+    """`runs` has the ratios of each run by its name."""
+    row = len(runs) * BAR + GAP
+    height = TOP + len(ROWS) * row + 6
+    scale = (RIGHT - LEFT) / max(1.0, math.ceil(2 * max(max(run) for run in runs.values())) / 2)
+    title = "Tidemark's time as a ratio of pgBackRest's: shorter is faster"
+    parts = [
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" role="img"'
+        ' font-family="sans-serif" font-size="13" fill="#1f2933">',
+        f"<title>{title}</title>",
+        '<rect width="100%" height="100%" fill="#fff"/>',
+        _text(20, 30, title, 'font-size="16" font-weight="bold"'),
+        f'<path d="M{LEFT + scale:.0f} {TOP - 8}V{height - 12}" stroke="#52606d" stroke-dasharray="4 3"/>',
+        _text(LEFT + scale, TOP - 14, "pgBackRest = 1", 'text-anchor="middle"'),
+    ]
+    for index, (name, _, _) in enumerate(ROWS):
+        parts.append(_text(20, TOP + index * row + (row - GAP) / 2 + 4, name))
+    legend = 20
+    for place, (name, run) in enumerate(runs.items()):
+        parts += [f'<rect x="{legend}" y="46" width="12" height="12" fill="{COLOURS[place]}"/>', _text(legend + 18, 57, name)]
+        legend += 44 + 7 * len(name)
+        for index, ratio in enumerate(run):
+            y = TOP + index * row + place * BAR
+            parts.append(f'<rect x="{LEFT}" y="{y}" width="{ratio * scale:.0f}" height="{BAR - 2}" fill="{COLOURS[place]}"/>')
+            parts.append(_text(LEFT + ratio * scale + 5, y + 12, f"{ratio:.2f}", 'stroke="#fff" stroke-width="4" paint-order="stroke"'))
+    return "\n".join([*parts, "</svg>"])
