@@ -16,6 +16,7 @@ import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.s3.StsTransport;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -41,6 +42,13 @@ public final class Wiring {
         // Java and the SDK read these once, and a daemon may get a configuration with a proxy later.
         System.getProperties().putIfAbsent(HttpProxy.DISABLED_SCHEMES, "");
         System.getProperties().putIfAbsent(StsTransport.PROPERTY, StsTransport.NAME);
+        // An installation has JNA's own native library unpacked. Otherwise JNA would unpack it into a directory that
+        // may forbid programs.
+        String natives = System.getProperty("java.library.path", "");
+        if (Files.exists(Path.of(natives, "libjnidispatch.so"))) {
+            System.setProperty("jna.boot.library.path", natives);
+            System.setProperty("jna.nounpack", "true");
+        }
     }
 
     /** Returns the command that the arguments ask for. The two commands that PostgreSQL runs for each segment do not load picocli. */

@@ -164,15 +164,15 @@ final class RecordedAdviceTest {
         cluster.with(context -> {
             Flux<Standing.Expiry> expiries = WatchedExpiries.of(context);
             assertThat(awaitList(expiries))
-                    .contains(new Standing.Expiry(
-                            "pg_tde client certificate", "prod/ring", Instant.parse("2021-01-01T00:00:00Z")));
+                    .contains(Standing.Expiry.ofPgTde(
+                            "client certificate", "prod", "ring", Instant.parse("2021-01-01T00:00:00Z")));
 
             pki.write("client-expired.crt", "client-alice.crt");
             assertThat(awaitList(expiries))
                     .containsExactlyInAnyOrder(
-                            new Standing.Expiry("pg_tde client certificate", "prod/ring", END),
-                            new Standing.Expiry("pg_tde authority", "prod/ring", END),
-                            new Standing.Expiry("pg_tde server certificate", "prod/ring", END));
+                            Standing.Expiry.ofPgTde("client certificate", "prod", "ring", END),
+                            Standing.Expiry.ofPgTde("authority", "prod", "ring", END),
+                            Standing.Expiry.ofPgTde("server certificate", "prod", "ring", END));
 
             assertThatCode(() -> changeProvider(new ProviderFile.FileOptions("../keyring.per")))
                     .doesNotThrowAnyException();

@@ -44,8 +44,7 @@ final class AzureLogin {
         this.settings = settings;
         this.tools = tools;
         // The setting trust is for the store alone.
-        Supplier<Http> http =
-                () -> tools.trusted().isEmpty() ? storage : new Http(List.of(), tools.files(), tools.proxy());
+        Supplier<Http> http = () -> tools.trusted().isEmpty() ? storage : tools.http(List.of());
         Mono<Renewed.Credential> source = switch (settings.login()) {
             case ACCOUNT_KEY ->
                 Mono.fromSupplier(

@@ -35,7 +35,7 @@ final class AzureTransport implements HttpClient {
     private final String base;
 
     AzureTransport(CloudSettings settings, CloudTools tools) {
-        this.http = new Http(tools.trusted(), tools.files(), tools.proxy());
+        this.http = tools.http(tools.trusted());
         this.login = new AzureLogin(settings, tools, http);
         this.clock = tools.clock();
         boolean inHost = settings.address().contains("://" + settings.account() + ".");

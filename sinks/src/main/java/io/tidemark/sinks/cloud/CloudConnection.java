@@ -4,8 +4,8 @@ import io.tidemark.sinks.ObjectStore;
 import reactor.core.publisher.Mono;
 
 /**
- * A client for one container of Azure or one bucket of Google Cloud. Opening it may block, but sends nothing. Any thread may use it. Java
- * closes its connections when nothing refers to it any more.
+ * A client for one container of Azure or one bucket of Google Cloud. Opening it may block, but sends nothing. Any thread may use it. Its
+ * connections end with {@link CloudTools#clients}.
  */
 public final class CloudConnection {
     private final CloudSettings settings;

@@ -27,6 +27,7 @@ import reactor.util.retry.Retry;
  * @param trusted the certificates of {@link CloudSettings#trust}; empty for those that Java trusts
  * @param shortLived says which objects are soon deleted. They get the standard class in place of a configured one, which may be billed for weeks
  * @param proxy null to connect as Java does by itself
+ * @param clients gets the HTTP clients of the connection, so that the caller can close them
  */
 public record CloudTools(
         PartMemory memory,
@@ -38,7 +39,34 @@ public record CloudTools(
         Supplier<String> secret,
         List<X509Certificate> trusted,
         Predicate<ObjectName> shortLived,
-        @Nullable HttpProxy proxy) {
+        @Nullable HttpProxy proxy,
+        HttpClients clients) {
+
+    /** For a connection that is never closed. */
+    public CloudTools(
+            PartMemory memory,
+            Scheduler files,
+            Supplier<Retry> partRetry,
+            Clock clock,
+            RandomGenerator random,
+            Map<String, String> environment,
+            Supplier<String> secret,
+            List<X509Certificate> trusted,
+            Predicate<ObjectName> shortLived,
+            @Nullable HttpProxy proxy) {
+        this(
+                memory,
+                files,
+                partRetry,
+                clock,
+                random,
+                environment,
+                secret,
+                trusted,
+                shortLived,
+                proxy,
+                new HttpClients());
+    }
     /** For a connection without a proxy, whose objects all get the configured storage class. */
     public CloudTools(
             PartMemory memory,
@@ -62,7 +90,12 @@ public record CloudTools(
 
     /** Returns a client for the credential endpoint of a machine or pod, which never uses {@link #proxy}. */
     public Http forMetadata() {
-        return proxy == null ? new Http(List.of(), files) : Http.direct(files);
+        return clients.add(proxy == null ? new Http(List.of(), files) : Http.direct(files));
+    }
+
+    /** Returns a client that uses {@link #proxy}, and trusts these certificates, or else those that Java trusts. */
+    public Http http(List<X509Certificate> authorities) {
+        return clients.add(new Http(authorities, files, proxy));
     }
 
     /** Returns 32 random hexadecimal digits. */

@@ -82,6 +82,10 @@ public final class Http {
         return new Http(List.of(), timer, null, HttpClient.Builder.NO_PROXY);
     }
 
+    HttpClient client() {
+        return client;
+    }
+
     /** An answer whose body one subscriber must read or cancel. */
     public record Answer(int status, HttpHeaders headers, Flux<ByteBuffer> body) {
         public @Nullable String header(String name) {

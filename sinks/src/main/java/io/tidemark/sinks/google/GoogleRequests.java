@@ -114,7 +114,7 @@ final class GoogleRequests {
                 .setRootUrl(settings.address() + "/")
                 .setApplicationName("tidemark")
                 .build();
-        this.http = new Http(tools.trusted(), tools.files(), tools.proxy());
+        this.http = tools.http(tools.trusted());
         this.tokens = GoogleLogin.tokens(settings, tools);
     }
 

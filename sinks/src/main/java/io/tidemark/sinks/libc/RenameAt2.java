@@ -7,7 +7,6 @@ import io.tidemark.sinks.local.ExclusiveRename;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -23,13 +22,6 @@ public final class RenameAt2 implements ExclusiveRename {
     private final Function strerror;
 
     public RenameAt2() {
-        // An installation has JNA's own native library unpacked. Otherwise JNA would unpack it into a directory that
-        // may forbid programs.
-        String natives = System.getProperty("java.library.path", "");
-        if (Files.exists(Path.of(natives, "libjnidispatch.so"))) {
-            System.setProperty("jna.boot.library.path", natives);
-            System.setProperty("jna.nounpack", "true");
-        }
         NativeLibrary libc = NativeLibrary.getProcess();
         renameat2 = libc.getFunction("renameat2");
         strerror = libc.getFunction("strerror");

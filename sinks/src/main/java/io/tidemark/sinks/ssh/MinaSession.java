@@ -36,6 +36,7 @@ import org.apache.sshd.common.random.SingletonRandomFactory;
 import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.common.util.security.SecurityUtils;
+import org.apache.sshd.common.util.security.bouncycastle.BouncyCastleSecurityProviderRegistrar;
 import org.apache.sshd.core.CoreModuleProperties;
 
 /** One SSH connection. It uses only what the settings name: no agent, no password, and no file in {@code ~/.ssh}. */
@@ -49,7 +50,12 @@ public final class MinaSession implements SshSession {
 
     static {
         // MINA needs BouncyCastle for Ed25519. Without this, it would install that provider for the whole process.
-        System.setProperty("org.apache.sshd.security.provider.BC.useNamed", "false");
+        SecurityUtils.registerSecurityProvider(new BouncyCastleSecurityProviderRegistrar() {
+            @Override
+            public boolean isNamedProviderUsed() {
+                return false;
+            }
+        });
     }
 
     private final SftpSettings settings;

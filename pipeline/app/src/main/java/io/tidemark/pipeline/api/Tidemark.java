@@ -28,6 +28,7 @@ public final class Tidemark {
     private final Mono<Void> closing;
 
     private Tidemark(Site site) {
+        ProxyProperties.require(site.configuration(), System.getProperties());
         this.site = site;
         this.walSite = site.with(site.effective(), Occasion.SERVICE, site.events());
         this.running = new RunningOperations(site.files());

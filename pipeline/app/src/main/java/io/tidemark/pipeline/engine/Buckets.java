@@ -8,6 +8,7 @@ import io.tidemark.pipeline.config.KeyLikeText;
 import io.tidemark.pipeline.config.RepositoryPlace.Bucket;
 import io.tidemark.pipeline.config.RepositoryPlace.BucketIdentity;
 import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectStore;
@@ -129,9 +130,7 @@ final class Buckets {
             return accessKey.read(places);
         } catch (TidemarkException e) {
             throw new AccessRefused(
-                    "no credentials from " + description(places.accessKey()) + ": " + e.getMessage()
-                            + e.hint().map(hint -> "\nHINT: " + hint).orElse(""),
-                    e);
+                    "no credentials from " + description(places.accessKey()) + ": " + HintedMessage.of(e), e);
         }
     }
 

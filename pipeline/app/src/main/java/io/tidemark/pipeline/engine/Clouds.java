@@ -5,6 +5,7 @@ import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ConditionTrial;
@@ -12,6 +13,7 @@ import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.cloud.CloudConnection;
 import io.tidemark.sinks.cloud.CloudTools;
+import io.tidemark.sinks.cloud.HttpClients;
 import io.tidemark.sinks.decorator.RetryPolicy;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
@@ -37,6 +39,7 @@ final class Clouds {
     private final Engine engine;
     private final RetryPolicy partRetry;
     private final long partBytes;
+    private final HttpClients clients = new HttpClients();
     private final Supplier<@Nullable HttpProxy> proxy;
     private final Map<RepositoryPlace.Cloud, AtomicReference<CloudConnection>> connections = new ConcurrentHashMap<>();
 
@@ -66,7 +69,8 @@ final class Clouds {
                                 () -> secret(place),
                                 trusted(place),
                                 ObjectNames::isShortLived,
-                                proxy.get()));
+                                proxy.get(),
+                                clients));
                 opened.set(connection);
             }
             return connection;
@@ -96,10 +100,7 @@ final class Clouds {
             lines.forEach(line -> Arrays.fill(line, '\0'));
             return text;
         } catch (TidemarkException e) {
-            throw new AccessRefused(
-                    "no credentials: " + e.getMessage()
-                            + e.hint().map(hint -> "\nHINT: " + hint).orElse(""),
-                    e);
+            throw new AccessRefused("no credentials: " + HintedMessage.of(e), e);
         }
     }
 
@@ -115,5 +116,9 @@ final class Clouds {
                             + e.hint(),
                     e);
         }
+    }
+
+    void close() {
+        clients.close();
     }
 }

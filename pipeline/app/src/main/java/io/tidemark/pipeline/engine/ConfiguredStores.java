@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.AccessRefused;
@@ -164,8 +165,7 @@ final class ConfiguredStores implements Stores {
         try {
             return settings == null ? null : settings.read(engine.environment());
         } catch (TidemarkException e) {
-            throw new StoreUnsuitable(
-                    e.getMessage() + e.hint().map(hint -> "\nHINT: " + hint).orElse(""), e);
+            throw new StoreUnsuitable(HintedMessage.of(e), e);
         }
     }
 
@@ -233,6 +233,9 @@ final class ConfiguredStores implements Stores {
         synchronized (this) {
             opened = buckets;
             connected = sftpServers;
+            if (clouds != null) {
+                clouds.close();
+            }
         }
         if (connected != null) {
             connected.close();

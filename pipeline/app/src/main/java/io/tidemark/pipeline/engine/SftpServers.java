@@ -3,6 +3,7 @@ package io.tidemark.pipeline.engine;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ConditionTrial;
@@ -74,10 +75,7 @@ final class SftpServers {
             try {
                 return secret.get();
             } catch (TidemarkException e) {
-                throw new AccessRefused(
-                        "log in at " + place.settings().server() + ": " + e.getMessage()
-                                + e.hint().map(hint -> "\nHINT: " + hint).orElse(""),
-                        e);
+                throw new AccessRefused("log in at " + place.settings().server() + ": " + HintedMessage.of(e), e);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.text;
 
 import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +21,13 @@ public final class ErrorText {
 
     /** Returns the failure's message in one line, the hint included; empty if there is no failure. */
     public static String inOneLine(@Nullable Throwable failure) {
-        return failure == null ? "" : String.valueOf(failure.getMessage()).replace("\nHINT: ", ". HINT: ");
+        return failure == null ? "" : HintedMessage.inOneLine(String.valueOf(failure.getMessage()));
     }
 
     /** Some messages have a hint on a second line. Any other line break may come from a hostile name, and is escaped. */
     private static String lines(String message) {
-        int hint = message.indexOf("\nHINT: ");
-        return hint < 0
-                ? Printable.of(message)
-                : Printable.of(message.substring(0, hint)) + "\n" + Printable.of(message.substring(hint + 1));
+        HintedMessage parts = HintedMessage.read(message);
+        String hint = parts.hint();
+        return Printable.of(parts.text()) + (hint == null ? "" : "\nHINT: " + Printable.of(hint));
     }
 }

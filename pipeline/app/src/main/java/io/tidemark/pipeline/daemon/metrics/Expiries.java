@@ -37,8 +37,6 @@ final class Expiries {
     private static final String CLIENT = "client certificate";
     private static final String SERVER = "server certificate";
     private static final String AUTHORITY = "authority";
-    private static final String TOKEN = "token";
-    private static final String OF_PG_TDE = "pg_tde ";
 
     private final Site site;
     private final Clock clock;
@@ -101,7 +99,7 @@ final class Expiries {
     /** Returns the certificate that expires first. */
     private static Flux<Expiry> first(String name, String what, Flux<Instant> ends) {
         return ends.reduce((a, b) -> a.isBefore(b) ? a : b)
-                .map(end -> new Expiry(what, name, end))
+                .map(end -> Expiry.certificate(what, name, end))
                 .onErrorComplete()
                 .flux();
     }
@@ -124,10 +122,12 @@ final class Expiries {
 
     private Flux<Expiry> token(VaultKeyProvider vault, VaultReport report) {
         if (report.token() instanceof VaultReport.Lasting) {
-            known.remove(TOKEN + " " + vault.name());
+            known.values()
+                    .removeIf(old ->
+                            old.kind() == Expiry.Kind.TOKEN && old.provider().equals(vault.name()));
         }
         return report.token() instanceof VaultReport.Expiring token
-                ? Flux.just(new Expiry(TOKEN, vault.name(), clock.instant().plus(token.left())))
+                ? Flux.just(Expiry.token(vault.name(), clock.instant().plus(token.left())))
                 : Flux.empty();
     }
 
@@ -137,23 +137,24 @@ final class Expiries {
 
     /** Forgets the providers that pg_tde no longer uses, so that their alerts end. */
     private Flux<Expiry> ofPgTde(ClusterSettings cluster) {
-        String prefix = cluster.name() + "/";
         return site.tdeCertificates(cluster)
                 .collectList()
                 .flatMapIterable(providers -> {
                     Set<String> used = new HashSet<>();
                     List<Expiry> found = new ArrayList<>();
                     for (TdeCertificates.OfProvider provider : providers) {
-                        String name = prefix + provider.provider();
+                        String name = provider.provider();
                         for (ProviderCertificates.Found one : provider.certificates()) {
                             used.add(name);
                             CertificateFacts facts = one.facts();
                             if (facts != null) {
-                                found.add(new Expiry(OF_PG_TDE + one.role(), name, facts.notAfter()));
+                                found.add(
+                                        Expiry.ofPgTde(one.role().toString(), cluster.name(), name, facts.notAfter()));
                             }
                         }
                     }
-                    known.values().removeIf(old -> old.name().startsWith(prefix) && !used.contains(old.name()));
+                    known.values()
+                            .removeIf(old -> cluster.name().equals(old.cluster()) && !used.contains(old.provider()));
                     return found;
                 })
                 .onErrorComplete();

@@ -62,8 +62,8 @@ final class ServiceObservation {
         }
         // Vault's tokens are meant to expire soon, and to be renewed.
         standing.expiries().stream()
-                .filter(one -> !one.what().equals("token")
-                        && (!isOfPgTde(one) || one.name().startsWith(cluster.name() + "/")))
+                .filter(one -> one.kind() == Standing.Expiry.Kind.CERTIFICATE
+                        && (one.cluster() == null || cluster.name().equals(one.cluster())))
                 .forEach(one -> all.add(certificate(one, standing.at())));
         return new Observation(
                 Observation.Observer.SERVICE,
@@ -77,10 +77,6 @@ final class ServiceObservation {
                 all);
     }
 
-    private static boolean isOfPgTde(Standing.Expiry expiry) {
-        return expiry.what().startsWith("pg_tde ");
-    }
-
     private static Reported certificate(Standing.Expiry expiry, Instant now) {
         Duration left = Duration.between(now, expiry.until());
         String text = "the " + expiry.what() + " of " + expiry.name()
@@ -89,6 +85,6 @@ final class ServiceObservation {
         return new Reported(
                 Concern.CERTIFICATE_EXPIRES,
                 expiry.name() + "/" + expiry.what(),
-                left.compareTo(isOfPgTde(expiry) ? CERTIFICATE_OF_PG_TDE : CERTIFICATE) < 0 ? text : null);
+                left.compareTo(expiry.cluster() != null ? CERTIFICATE_OF_PG_TDE : CERTIFICATE) < 0 ? text : null);
     }
 }

@@ -280,10 +280,41 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
     /**
      * A certificate or token that archiving or restoring needs, and that will expire.
      *
-     * @param what such as {@code client certificate}
-     * @param name of the provider or repository that needs it
+     * @param role such as {@code client certificate}
+     * @param provider the name of the provider or repository that needs it
+     * @param cluster whose pg_tde has that provider; null if it is in Tidemark's configuration
      */
-    public record Expiry(String what, String name, Instant until) {}
+    public record Expiry(
+            Kind kind,
+            String role,
+            String provider,
+            @Nullable String cluster,
+            Instant until) {
+        public enum Kind {
+            CERTIFICATE,
+            TOKEN
+        }
+
+        public static Expiry certificate(String role, String provider, Instant until) {
+            return new Expiry(Kind.CERTIFICATE, role, provider, null, until);
+        }
+
+        public static Expiry ofPgTde(String role, String cluster, String provider, Instant until) {
+            return new Expiry(Kind.CERTIFICATE, role, provider, cluster, until);
+        }
+
+        public static Expiry token(String provider, Instant until) {
+            return new Expiry(Kind.TOKEN, "token", provider, null, until);
+        }
+
+        public String what() {
+            return cluster == null ? role : "pg_tde " + role;
+        }
+
+        public String name() {
+            return cluster == null ? provider : cluster + "/" + provider;
+        }
+    }
 
     /** Returns this standing with another look into a repository, if that is later than its own. */
     Standing with(String cluster, String repository, Outlook outlook, Instant read) {

@@ -19,7 +19,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of a {@link Standing}. Every member is always there; its value is null if it is not known. */
-record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) {
+record StandingReport(List<OfCluster> clusters, List<Expiry> expiries) {
+
+    record Expiry(String what, String name, Instant until) {}
+
     static StandingReport of(Standing standing) {
         return new StandingReport(
                 standing.clusters().stream()
@@ -31,7 +34,9 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                                         cluster.name(),
                                         standing.clusters().size())))
                         .toList(),
-                standing.expiries());
+                standing.expiries().stream()
+                        .map(one -> new Expiry(one.what(), one.name(), one.until()))
+                        .toList());
     }
 
     record OfCluster(

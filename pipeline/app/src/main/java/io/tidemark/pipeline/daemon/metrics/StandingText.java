@@ -9,6 +9,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -167,7 +168,7 @@ final class StandingText {
     }
 
     private static String oneLine(String message) {
-        return message.replace("\nHINT: ", ". HINT: ");
+        return HintedMessage.inOneLine(message);
     }
 
     private String wal(Standing.Wal wal) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.text;
 
+import io.tidemark.pipeline.failure.HintedMessage;
+
 /**
  * Makes text from outside fit for one line of a terminal or a log. Names of files may contain line breaks and escape sequences;
  * these are shown as hexadecimal numbers.
@@ -9,7 +11,7 @@ public final class Printable {
 
     /** The hint on the second line of an error's message becomes its next sentence. */
     public static String of(String text) {
-        return escaped(text.replace("\nHINT: ", ". HINT: "));
+        return escaped(HintedMessage.inOneLine(text));
     }
 
     private static String escaped(String text) {

@@ -13,8 +13,8 @@ final class HostMetricsTest {
     void tokenOfOneHour_thatIsRenewed_neverSeemsToExpire() {
         SurveyTest.TestClock clock = new SurveyTest.TestClock();
         HostMetrics metrics = new HostMetrics(HostMetrics.Range.EVERYTHING, clock, Schedulers.immediate());
-        metrics.watchTokens(Flux.defer(() ->
-                Flux.just(new Standing.Expiry("token", "vault", clock.instant().plus(Duration.ofHours(1))))));
+        metrics.watchTokens(Flux.defer(
+                () -> Flux.just(Standing.Expiry.token("vault", clock.instant().plus(Duration.ofHours(1))))));
 
         for (int look = 0; look < 240; look++) {
             metrics.look();

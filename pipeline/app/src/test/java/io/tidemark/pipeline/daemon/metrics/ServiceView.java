@@ -92,6 +92,6 @@ public record ServiceView(Standing standing, String metrics, String page) {
                         one.keys(),
                         one.unstored(),
                         one.sheet())),
-                List.of(new Standing.Expiry("authority", "kms", all.at().plus(certificate))));
+                List.of(Standing.Expiry.certificate("authority", "kms", all.at().plus(certificate))));
     }
 }

@@ -87,7 +87,7 @@ final class Standings {
                 NOW.minusSeconds(7200),
                 150 << 20,
                 List.of(cluster),
-                List.of(new Standing.Expiry("client certificate", "vault1", NOW.plusSeconds(86_400))));
+                List.of(Standing.Expiry.certificate("client certificate", "vault1", NOW.plusSeconds(86_400))));
     }
 
     static Standing.Repository repository(String name, Requirement requirement, String problem, long freeBytes) {

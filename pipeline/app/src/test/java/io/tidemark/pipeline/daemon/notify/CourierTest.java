@@ -240,9 +240,9 @@ final class CourierTest {
     void certificate_isNotCalledRenewed_becauseItIsNotSeen() {
         Instant end = Instant.EPOCH.plus(Duration.ofDays(20));
         expiries = List.of(
-                new Standing.Expiry("pg_tde authority", "prod/kms", end),
-                new Standing.Expiry("authority", "kms", end),
-                new Standing.Expiry("token", "vault", Instant.EPOCH));
+                Standing.Expiry.ofPgTde("authority", "prod", "kms", end),
+                Standing.Expiry.certificate("authority", "kms", end),
+                Standing.Expiry.token("vault", Instant.EPOCH));
         assertThat(soon()).containsExactly("problem certificate/prod/kms/pg_tde authority");
 
         expiries = List.of();

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.CheckRules;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.ClusterHints;
@@ -40,7 +41,6 @@ public record Finding(
         @Nullable Advice advice,
         @Nullable Concern concern,
         String subject) {
-    private static final String HINT = "\nHINT: ";
 
     public Finding(
             Verdict verdict,
@@ -170,9 +170,8 @@ public record Finding(
 
     /** Returns the error's message and details on one line, without its hint. */
     public static String text(Throwable failure) {
-        String message = SystemWords.of(failure);
-        int hint = message.indexOf(HINT);
-        StringBuilder text = new StringBuilder(hint < 0 ? message : message.substring(0, hint));
+        StringBuilder text =
+                new StringBuilder(HintedMessage.read(SystemWords.of(failure)).text());
         if (failure instanceof TidemarkException ours) {
             ours.details().forEach(detail -> text.append("; ").append(detail));
         } else if (!(failure instanceof StoreException) && !SystemWords.isOfTheSystem(failure)) {
@@ -185,9 +184,6 @@ public record Finding(
         if (failure instanceof TidemarkException ours && ours.hint().isPresent()) {
             return ours.hint().get();
         }
-        // errors of the stores have their hint in the message
-        String message = String.valueOf(failure.getMessage());
-        int hint = message.indexOf(HINT);
-        return hint < 0 ? null : message.substring(hint + HINT.length());
+        return HintedMessage.read(String.valueOf(failure.getMessage())).hint();
     }
 }
