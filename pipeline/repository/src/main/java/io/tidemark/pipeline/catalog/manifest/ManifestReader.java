@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.catalog.manifest;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.tidemark.pipeline.stage.Buffers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,9 @@ public final class ManifestReader {
     private static Flux<ManifestLine> lines(Flux<ByteBuf> content, String name, Predicate<ManifestLine> wanted) {
         return Flux.defer(() -> {
             ManifestParser parser = new ManifestParser(name);
-            return content.concatMapIterable(buffer -> parsed(parser, buffer, wanted), 1)
+            // After a cancellation, concatMapIterable may discard an item twice. So it gets no buffers.
+            return content.map(ManifestReader::copied)
+                    .concatMapIterable(bytes -> parsed(parser, bytes, wanted), 1)
                     .concatWith(Flux.defer(() -> {
                         parser.end();
                         return Flux.empty();
@@ -55,13 +59,17 @@ public final class ManifestReader {
         return ManifestLineReader.read(bytes, bytes.length);
     }
 
-    /** If this method fails, the operator that called it discards the buffer. */
-    private static List<ManifestLine> parsed(ManifestParser parser, ByteBuf buffer, Predicate<ManifestLine> wanted) {
+    private static byte[] copied(ByteBuf given) {
+        byte[] bytes = ByteBufUtil.getBytes(given);
+        given.release();
+        return bytes;
+    }
+
+    private static List<ManifestLine> parsed(ManifestParser parser, byte[] bytes, Predicate<ManifestLine> wanted) {
         List<ManifestLine> lines = new ArrayList<>();
-        if (buffer.isReadable()) {
-            parser.feedWhile(buffer.nioBuffer(), line -> lines.add(line) && wanted.test(line));
+        if (bytes.length > 0) {
+            parser.feedWhile(ByteBuffer.wrap(bytes), line -> lines.add(line) && wanted.test(line));
         }
-        buffer.release();
         return lines;
     }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
+import reactor.test.publisher.TestPublisher;
 
 final class ManifestTest {
     // Test every seventh byte, and all bytes from effort 50 on.
@@ -56,6 +57,19 @@ final class ManifestTest {
 
         assertThat(read.remove(read.size() - 1)).isInstanceOf(Footer.class);
         assertThat(read).isEqualTo(Samples.lines());
+    }
+
+    /** The second buffer arrives after the cancellation, while the lines of the first one are still being passed on. */
+    @Test
+    void lines_cancelledWhileABufferArrives_releaseItOnce() {
+        TestPublisher<ByteBuf> content = TestPublisher.createNoncompliant(
+                TestPublisher.Violation.DEFER_CANCELLATION, TestPublisher.Violation.REQUEST_OVERFLOW);
+        ByteBuf late = Unpooled.wrappedBuffer(new byte[1]).retain();
+        var unused = ManifestReader.lines(content.flux(), "test").next().subscribe(header -> content.next(late));
+
+        content.next(Unpooled.wrappedBuffer(Samples.manifest(Samples.lines())));
+
+        assertThat(late.refCnt()).isOne();
     }
 
     @Test
