@@ -6,11 +6,16 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -41,6 +46,45 @@ final class FirstCallTest {
 
             assertThat(cluster.recovered("restored")).isEqualTo(ledger.last().state());
             assertThat(cluster.run("daemon", "status").said()).containsPattern("calls +[1-9][0-9]* done");
+        }
+    }
+
+    @Test
+    void restoreThatStartsItsServer_asksTheDaemonWhileItWritesTheFiles(TestEnvironment environment)
+            throws SQLException {
+        try (Cluster cluster = Cluster.of(environment).withOwnProcesses()) {
+            cluster.initRepositories();
+            PostgresServer server = cluster.newServerWith(new Ledger(94));
+            try (Connection session = server.connect()) {
+                Cluster.archiveEverything(session);
+            }
+            stopDaemon(cluster, server);
+
+            // At this rate the files take longer than the test.
+            Programs.Running restore = cluster.startRestore(
+                    "copy",
+                    "--start",
+                    "--port",
+                    Integer.toString(ChildServer.freePort()),
+                    "--pg-bin",
+                    cluster.postgres(17).resolve("bin").toString(),
+                    "--set",
+                    "limits.download=64KiB");
+            Pattern called = Pattern.compile("calls +[1-9][0-9]* done");
+            Cluster.await(
+                    server,
+                    () -> !restore.process().isAlive()
+                            || listens(cluster)
+                                    && called.matcher(cluster.run("daemon", "status")
+                                                    .said())
+                                            .find(),
+                    "the daemon was asked");
+
+            assertThat(restore.process().isAlive())
+                    .as(() -> restore.outcome(Duration.ofMinutes(1)).said())
+                    .isTrue();
+            assertThat(cluster.directory().resolve("copy/postmaster.pid")).doesNotExist();
+            cluster.killProcesses(List.of("restore"));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects what Tidemark and its libraries warn of during a scenario. PostgreSQL's own warnings do not count. */
@@ -36,7 +37,7 @@ final class Warnings {
                 .filter(line -> line.contains(ESCAPED_HINT)
                         || line.contains("LEAK: ")
                         || WARNING.matcher(line).find() && expected.stream().noneMatch(line::contains))
-                .forEach(line -> unexpected.add(source + ": " + line));
+                .forEach(line -> unexpected.add(source + ": " + withStack(line, text)));
     }
 
     /** Reads the files in a directory whose names end with {@code .log}. */
@@ -70,5 +71,16 @@ final class Warnings {
             throw new AssertionError(
                     "expected-warnings.txt does not list these warnings for " + scenario + ":\n" + lines);
         }
+    }
+
+    /** An uncaught exception may be hard to repeat, so its stack is shown too. */
+    private static String withStack(String line, String text) {
+        return line
+                + text.substring(text.indexOf(line))
+                        .lines()
+                        .skip(1)
+                        .takeWhile(next -> line.startsWith("Exception") && next.startsWith("\tat "))
+                        .map(next -> "\n" + next)
+                        .collect(Collectors.joining());
     }
 }

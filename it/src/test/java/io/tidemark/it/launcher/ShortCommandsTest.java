@@ -3,6 +3,7 @@ package io.tidemark.it.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,6 +28,8 @@ final class ShortCommandsTest {
                 "archive-get | 205 | archive-get takes 2 arguments, not 0",
                 "archive-get a | 205 | archive-get takes 2 arguments, not 1",
                 "archive-get --verbose a b | 205 | unknown option --verbose",
+                "status | 2 | info",
+                "info --config /dev/null | 2 | `tidemark setup` writes",
                 "archive-push --help a | 2 | no file was archived",
                 "archive-get --help a b | 205 | no file was archived or fetched",
             })
@@ -37,5 +40,14 @@ final class ShortCommandsTest {
 
         assertThat(ended.said()).contains(said).doesNotContain("this is a bug", "Error", "is not a file with content");
         assertThat(ended.code()).as(ended.said()).isEqualTo(code);
+    }
+
+    @Test
+    void readerThatHasHadEnough_causesNoMessage() throws IOException, InterruptedException {
+        Launch.Ended ended = Launch.of(Installation.sourceTree().resolve("deploy/bin/tidemark"), "config", "reference")
+                .through("\"$@\" | true")
+                .run();
+
+        assertThat(ended.said()).isEmpty();
     }
 }

@@ -282,6 +282,25 @@ final class ReceiveTest {
         }
     }
 
+    @Test
+    void plainServer_logsNoErrorAboutPgTde_overANetworkWithoutTls() throws Exception {
+        cluster.withoutPgTde().initRepositories();
+        PostgresServer server = cluster.newServer(Map.of());
+        server.start();
+
+        try (NetworkPort port = NetworkPort.leadingTo(server.port());
+                Connection session = server.connect()) {
+            var unused = cluster.start(
+                    "receive",
+                    "--set",
+                    "cluster.prod.receive.connection=" + cluster.connection(server) + " " + port.conninfo());
+            WalReceiver.awaitStored(session);
+            cluster.killProcesses(List.of("receive"));
+
+            assertThat(server.lastLog()).doesNotContain("pg_tde.wal_encrypt");
+        }
+    }
+
     private void assertRefused(PostgresServer server, int exit, String why) {
         Programs.Outcome refused = WalReceiver.start(cluster, server).outcome();
         assertThat(refused.exit()).as(refused.said()).isEqualTo(exit);

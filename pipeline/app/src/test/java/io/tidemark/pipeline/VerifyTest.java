@@ -377,14 +377,14 @@ final class VerifyTest {
     @Test
     void runsWithoutTime_comeRound() throws IOException {
         harm(Harm.FLIPPED_BIT, "/00000002000000000000000E$");
-        VerifyOperation.Wish wish = new VerifyOperation.Wish(
+        VerifyOperation.Options options = new VerifyOperation.Options(
                 null, null, Duration.ZERO, Share.WHOLE, VerifyOperation.Repairing.NO, VerifyRequest.Digests.SAMPLED);
         int runs = 0;
         VerifyReport report;
 
         do {
             report = cluster.with(context -> new VerifyOperation(context.site(), context.cluster())
-                            .run(context.configuration().repositories(List.of("local")), wish, Progress.silent()))
+                            .run(context.configuration().repositories(List.of("local")), options, Progress.silent()))
                     .get(0)
                     .systems()
                     .get(0);

@@ -13,6 +13,10 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.reactivestreams.Subscription;
@@ -24,6 +28,23 @@ import reactor.core.scheduler.Schedulers;
 /** A request that is cancelled must close its connection, whenever that happens. Otherwise a daemon would run out of files. */
 final class HttpTest {
     private final Http http = new Http(List.of(), Schedulers.boundedElastic());
+
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    void closedClients_leaveNoThread() throws InterruptedException {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        List<Thread> own;
+        Http client;
+        try (HttpClients clients = new HttpClients()) {
+            client = clients.add(Http.direct(Schedulers.immediate()));
+            own = Thread.getAllStackTraces().keySet().stream()
+                    .filter(one -> !before.contains(one) && one.getName().endsWith("SelectorManager"))
+                    .toList();
+        }
+
+        own.get(0).join(60_000);
+        assertThat(own).as("threads of %s", client).noneMatch(Thread::isAlive);
+    }
 
     private enum Moment {
         BEFORE_THE_HEAD,

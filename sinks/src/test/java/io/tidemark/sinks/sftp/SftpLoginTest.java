@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +46,14 @@ final class SftpLoginTest {
         try (SftpConnection connection = new SftpConnection(settings, key, new SecureRandom())) {
             assertThat(connection.exists("none").block()).isFalse();
         }
+    }
+
+    @Test
+    void login_installsNoProvider_andSetsNoProperty() {
+        withKey(server.key(), null);
+
+        assertThat(Security.getProvider("BC")).isNull();
+        assertThat(System.getProperties().stringPropertyNames()).noneMatch(name -> name.contains("sshd"));
     }
 
     private void withFingerprint(String fingerprint) {

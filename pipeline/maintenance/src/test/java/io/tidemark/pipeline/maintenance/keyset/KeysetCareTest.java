@@ -28,6 +28,7 @@ import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitTarget;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
@@ -254,6 +255,18 @@ class KeysetCareTest {
         assertThat(first.names()).doesNotContain("keys/00000001.json").contains("keys/00000002.json");
         assertThat(second.names()).doesNotContain("keys/00000001.json");
         assertThat(open(first).keyset().newestFirst()).hasSize(2);
+    }
+
+    @Test
+    void prune_oldSpareThatCannotBeDeleted_failsAndKeepsItsGeneration() {
+        first.plant("spare/00000001.20261127T020000Z", first.content("keys/00000001.json"));
+        rotate(first, second);
+        ObjectStore denying =
+                FaultyStore.of(first, Fault.delete().named("spare/").fails(new AccessRefused("denied", null)));
+
+        assertThatThrownBy(() -> new KeysetPruning(access).run(roots(denying, second), (root, kept) -> {}))
+                .hasMessageContaining("an old key still decrypts spare/00000001.");
+        assertThat(first.names()).contains("keys/00000001.json");
     }
 
     @Test
