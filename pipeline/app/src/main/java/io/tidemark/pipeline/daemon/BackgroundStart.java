@@ -91,7 +91,7 @@ public final class BackgroundStart {
                 events.report(Event.of(DaemonEvent.NOT_STARTED).with("why", whyNot));
             }
         } catch (IOException | TidemarkException e) {
-            events.report(Event.of(DaemonEvent.NOT_STARTED).with("why", SystemWords.of(e)));
+            reportFailure(events, e);
         }
     }
 
@@ -203,5 +203,9 @@ public final class BackgroundStart {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    public static void reportFailure(EventLog events, Throwable why) {
+        events.report(Event.of(DaemonEvent.NOT_STARTED).with("why", SystemWords.of(why)));
     }
 }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 final class BothTakers implements RecordTaker {
     private final RecordTaker one;
     private final RecordTaker other;
-    private Wish ofOne = Wish.END;
-    private Wish ofOther = Wish.END;
+    private Interest ofOne = Interest.END;
+    private Interest ofOther = Interest.END;
 
     BothTakers(RecordTaker one, RecordTaker other) {
         this.one = one;
@@ -17,31 +17,31 @@ final class BothTakers implements RecordTaker {
     }
 
     @Override
-    public Wish reaches(WalPageHeader page, long remaining) {
+    public Interest reaches(WalPageHeader page, long remaining) {
         ofOne = one.reaches(page, remaining);
         ofOther = other.reaches(page, remaining);
         return joined();
     }
 
     @Override
-    public Wish begins(WalPageHeader page, Lsn start, ByteBuffer header) {
+    public Interest begins(WalPageHeader page, Lsn start, ByteBuffer header) {
         ofOne = one.begins(page, start, header);
         ofOther = other.begins(page, start, header);
         return joined();
     }
 
-    private Wish joined() {
-        return ofOne == Wish.BYTES ? ofOne : ofOther;
+    private Interest joined() {
+        return ofOne == Interest.BYTES ? ofOne : ofOther;
     }
 
     @Override
     public void take(ByteBuffer bytes) {
         int from = bytes.position();
-        if (ofOne == Wish.BYTES) {
+        if (ofOne == Interest.BYTES) {
             one.take(bytes);
             bytes.position(from);
         }
-        if (ofOther == Wish.BYTES) {
+        if (ofOther == Interest.BYTES) {
             other.take(bytes);
         }
     }

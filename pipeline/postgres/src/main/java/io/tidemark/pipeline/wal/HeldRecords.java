@@ -56,18 +56,18 @@ final class HeldRecords implements RecordTaker {
     }
 
     @Override
-    public Wish reaches(WalPageHeader page, long remaining) {
+    public Interest reaches(WalPageHeader page, long remaining) {
         into = null;
         if (remaining > MAX_BYTES) {
-            return Wish.END;
+            return Interest.END;
         }
         reachedOn = page;
         into = reaching.clear();
-        return Wish.BYTES;
+        return Interest.BYTES;
     }
 
     @Override
-    public Wish begins(WalPageHeader page, Lsn recordStart, ByteBuffer header) {
+    public Interest begins(WalPageHeader page, Lsn recordStart, ByteBuffer header) {
         WalPageHeader before = reachedOn;
         if (before != null) {
             judge(before, RecordHeader.read(header).previous());
@@ -75,16 +75,16 @@ final class HeldRecords implements RecordTaker {
         }
         noteTde(header, recordStart);
         if (!isWanted(header)) {
-            return Wish.END;
+            return Interest.END;
         }
         heldOn = page;
         start = recordStart;
         into = held.clear().put(header.slice(0, RecordHeader.BYTES));
         if (held.getInt(0) > MAX_BYTES) {
             giveHeld();
-            return Wish.END;
+            return Interest.END;
         }
-        return Wish.BYTES;
+        return Interest.BYTES;
     }
 
     @Override

@@ -65,13 +65,13 @@ final class RecordAssembler implements RecordTaker {
     }
 
     @Override
-    public Wish reaches(WalPageHeader first, long length) {
+    public Interest reaches(WalPageHeader first, long length) {
         totalLength = 0;
-        return Wish.END;
+        return Interest.END;
     }
 
     @Override
-    public Wish begins(WalPageHeader first, Lsn at, ByteBuffer fixed) {
+    public Interest begins(WalPageHeader first, Lsn at, ByteBuffer fixed) {
         totalLength = fixed.getInt(0);
         xid = fixed.getInt(4);
         int resourceManager = fixed.get(17) & 0xff;
@@ -80,7 +80,7 @@ final class RecordAssembler implements RecordTaker {
                 : Wanted.NOTHING;
         if (wanted == Wanted.NOTHING) {
             rows = null;
-            return Wish.END;
+            return Interest.END;
         }
         rows = RowChange.Kind.of(resourceManager, fixed.get(16));
         page = first;
@@ -93,7 +93,7 @@ final class RecordAssembler implements RecordTaker {
         if (wanted == Wanted.ALL) {
             open();
         }
-        return Wish.BYTES;
+        return Interest.BYTES;
     }
 
     private void open() {

@@ -59,7 +59,7 @@ final class RecordSequence {
     private State state = State.SEEKING;
     private @Nullable WalPageHeader page;
     private @Nullable WalPageHeader startPage;
-    private RecordTaker.Wish wish = RecordTaker.Wish.END;
+    private RecordTaker.Interest interest = RecordTaker.Interest.END;
     private Lsn recordStart = Lsn.INVALID;
     /** Number of bytes of the current record that have not come yet. */
     private long remaining;
@@ -165,7 +165,7 @@ final class RecordSequence {
         state = State.TAIL;
         recordStart = next.address();
         remaining = claimed;
-        wish = taker.reaches(next, claimed);
+        interest = taker.reaches(next, claimed);
         return null;
     }
 
@@ -261,7 +261,7 @@ final class RecordSequence {
             }
         }
         state = State.BODY;
-        wish = taker.begins(beganOn, recordStart, header);
+        interest = taker.begins(beganOn, recordStart, header);
     }
 
     private @Nullable String objection(RecordHeader found) {
@@ -281,7 +281,7 @@ final class RecordSequence {
         int length = (int) Math.min(remaining, body.remaining());
         int limit = body.limit();
         body.limit(from + length);
-        if (wish == RecordTaker.Wish.BYTES) {
+        if (interest == RecordTaker.Interest.BYTES) {
             taker.take(body);
             body.position(from);
         }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Receives the records that a {@link RecordSequence} finds, while their bytes pass by. All buffers are lent. */
 interface RecordTaker {
     /** Says what the taker needs of a record. */
-    enum Wish {
+    enum Interest {
         /** Its bytes, through {@link #take}. */
         BYTES,
         /** Only the result of its check. */
@@ -19,7 +19,7 @@ interface RecordTaker {
      *
      * @param remaining number of bytes that belong to it
      */
-    Wish reaches(WalPageHeader page, long remaining);
+    Interest reaches(WalPageHeader page, long remaining);
 
     /**
      * A record begins.
@@ -27,7 +27,7 @@ interface RecordTaker {
      * @param page the page with its first byte
      * @param header its 24 bytes, little-endian, from index 0 on
      */
-    Wish begins(WalPageHeader page, Lsn start, ByteBuffer header);
+    Interest begins(WalPageHeader page, Lsn start, ByteBuffer header);
 
     /**
      * Takes the next bytes of the current record after its header: all remaining bytes of the buffer. The buffer's position

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * What an auditor may ask about a generation of the keyset. It is stored when the generation is pruned, or left behind by a re-encryption.
+ * The dates and recipients of a generation of the keyset. It is stored when the generation is pruned, or left behind by a re-encryption.
  *
  * @param cluster the uuid under which the generation was made
  * @param commitment generations with the same one have the same encryption keys

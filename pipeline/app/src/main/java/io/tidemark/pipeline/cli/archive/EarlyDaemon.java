@@ -30,8 +30,10 @@ public final class EarlyDaemon {
 
     /** Returns at once. */
     public static void start(CommandContext context, RestorePlan plan) {
-        var unused =
-                sequential(() -> startAndAsk(context, plan)).onErrorComplete().subscribe();
+        var unused = sequential(() -> startAndAsk(context, plan))
+                .doOnError(why -> BackgroundStart.reportFailure(context.site().events(), why))
+                .onErrorComplete()
+                .subscribe();
     }
 
     private static boolean startAndAsk(CommandContext context, RestorePlan plan) {
@@ -45,7 +47,7 @@ public final class EarlyDaemon {
                 .orElseThrow()
                 .value();
         List<String> words = ShellLine.parse(command.replace("%%", "%")).words();
-        List<String> call = new ArrayList<>(words.subList(1, words.size() - 2));
+        List<String> call = new ArrayList<>(words.subList(1, words.lastIndexOf("%f")));
         call.addAll(
                 List.of(plan.draft().wal().first().toString(), plan.directory().toString()));
         NextCall next = new NextCall(context);

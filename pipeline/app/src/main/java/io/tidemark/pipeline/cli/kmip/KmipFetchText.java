@@ -43,7 +43,7 @@ final class KmipFetchText {
             KmipKey key,
             int bytes,
             @Nullable String checkValue,
-            List<String> perils,
+            List<String> risks,
             @Nullable Path revealed) {}
 
     ExitCode run(CommandContext context, String command, How how) {
@@ -51,13 +51,13 @@ final class KmipFetchText {
         Path file = file(context.workingDirectory());
         KmipService service = server.service(context);
         Shown shown = new KeyFetch(service, context.clock()).fetch(choice, how, file);
-        List<KeyRisk> perils = shown.perils().stream().sorted().toList();
+        List<KeyRisk> risks = shown.risks().stream().sorted().toList();
         Report report = new Report(
                 service.provider(),
                 KmipKey.of(shown.entry()),
                 shown.bytes(),
                 Objects.toString(shown.checkValue(), null),
-                perils.stream().map(EnumWord::of).toList(),
+                risks.stream().map(EnumWord::of).toList(),
                 file);
         Output out = context.console().out();
         if (json) {
@@ -70,7 +70,7 @@ final class KmipFetchText {
                 out,
                 "check value",
                 Objects.toString(shown.checkValue(), "none: it is not an AES key of 16 or 32 bytes"));
-        perils.forEach(peril -> KmipKey.line(out, "mind", peril.words()));
+        risks.forEach(risk -> KmipKey.line(out, "mind", risk.words()));
         if (file != null) {
             KmipKey.line(out, "revealed", "in " + file + ", which its owner alone can read");
         }

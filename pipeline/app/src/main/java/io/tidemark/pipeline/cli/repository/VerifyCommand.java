@@ -98,7 +98,7 @@ public final class VerifyCommand implements Verb {
                             + (deep ? "--deep" : "--max-time, because it does not record what it has read"),
                     "leave one of them out");
         }
-        VerifyOperation.Wish wish = new VerifyOperation.Wish(
+        VerifyOperation.Options options = new VerifyOperation.Options(
                 backup == null ? null : new BackupLabel(backup),
                 null,
                 maxTime == null ? null : DurationOption.read("--max-time", maxTime),
@@ -113,7 +113,7 @@ public final class VerifyCommand implements Verb {
         VerifyOperation operation = new VerifyOperation(context.site(), context.cluster());
         ProgressLine progress = new ProgressLine(
                 "verify", context.console(), context.clock(), context.site().cpu());
-        List<Verified> all = progress.shownDuring(() -> operation.run(repositories, wish, progress));
+        List<Verified> all = progress.shownDuring(() -> operation.run(repositories, options, progress));
         RuntimeException fault = VerifyOperation.fault(all);
         boolean isRoutine = fault == null
                 && all.stream()

@@ -57,7 +57,7 @@ final class OtherRepositories {
     private @Nullable NewestSettings newest;
     private @Nullable String root;
 
-    /** What a restore is for. */
+    /** The purpose of a restore. */
     enum Use {
         /** Commits that it leaves out are lost for good. */
         PRODUCTION,

@@ -25,7 +25,8 @@ final class RestoreOptions {
                     "Other targets",
                     "latest immediate name xid lsn since exclusive action at-least allow-invalid-database"),
             new GroupedOptions.Group(
-                    "What is read", "backup repository timeline system-identifier branch repository-as-of database"),
+                    "The backup and the WAL",
+                    "backup repository timeline system-identifier branch repository-as-of database"),
             new GroupedOptions.Group(
                     "The restored server", "same-cluster with-config config-dir tablespace-map pg-bin port log"),
             new GroupedOptions.Group(

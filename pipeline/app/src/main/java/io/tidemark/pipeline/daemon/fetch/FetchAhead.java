@@ -59,7 +59,7 @@ final class FetchAhead implements AutoCloseable {
     private @Nullable Asker asker;
 
     /**
-     * Everything that decides which content a segment has. What was fetched for one asker is not used for another.
+     * Everything that decides which content a segment has. Segments that were fetched for one asker are not used for another.
      *
      * @param repositories that the calls name; empty for all
      * @param through as in {@link FetchRequest}

@@ -75,7 +75,7 @@ final class ClusterSchedule {
         kept = Instant.MIN;
     }
 
-    /** Lets no run begin before this time. What was due meanwhile runs once then. */
+    /** Lets no run begin before this time. A job that was due meanwhile runs once then. */
     synchronized void pauseUntil(Instant end) {
         pausedUntil = end;
     }

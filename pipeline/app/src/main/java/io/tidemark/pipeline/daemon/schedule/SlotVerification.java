@@ -19,7 +19,7 @@ final class SlotVerification {
         List<Verified> all = new VerifyOperation(site, cluster)
                 .run(
                         site.configuration().repositories(List.of()),
-                        VerifyOperation.Wish.allSince(due.get(0).due()),
+                        VerifyOperation.Options.allSince(due.get(0).due()),
                         Progress.silent());
         RuntimeException fault = VerifyOperation.fault(all);
         // A repository that was away is tried again after a pause. Damage would only be found again.

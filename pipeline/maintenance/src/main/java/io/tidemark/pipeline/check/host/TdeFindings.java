@@ -180,12 +180,12 @@ record TdeFindings(
                 .map(ProviderFile.KmipOptions.class::cast)
                 .map(options -> new KmipHost(options.host(), options.port()))
                 .orElse(null);
-        return perils(cluster.tde().providers().get(use.provider()), host, id, clock.instant())
+        return risks(cluster.tde().providers().get(use.provider()), host, id, clock.instant())
                 .flatMapIterable(known -> known)
-                .map(peril -> Finding.warning(
+                .map(risk -> Finding.warning(
                         NAME,
-                        "principal key \"" + use.key() + "\" of " + use.provider() + ": " + peril.words(),
-                        (peril == KeyRisk.COMPROMISED
+                        "principal key \"" + use.key() + "\" of " + use.provider() + ": " + risk.words(),
+                        (risk == KeyRisk.COMPROMISED
                                         ? "rotate it now, and take a backup"
                                         : "ask the key server's operator to change that")
                                 + "; to give pg_tde a new key, use its own functions and" + " a new name"));
@@ -198,12 +198,12 @@ record TdeFindings(
      * @param provider the configured provider that replaces the one of pg_tde; null for none
      * @param host the host that pg_tde asks; null if the key is not on a KMIP server
      */
-    private Mono<Set<KeyRisk>> perils(@Nullable String provider, @Nullable KmipHost host, String key, Instant now) {
+    private Mono<Set<KeyRisk>> risks(@Nullable String provider, @Nullable KmipHost host, String key, Instant now) {
         return keyServices.stream()
                 .filter(service -> service.provider().equals(provider)
                         || host != null && service.hosts().contains(host))
                 .findFirst()
-                .map(service -> new KeyLookup(service).perils(new UniqueIdentifier(key), now))
+                .map(service -> new KeyLookup(service).risks(new UniqueIdentifier(key), now))
                 .orElseGet(() -> Mono.just(Set.of()));
     }
 

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an auditor asks about one repository: which keys protect which backups and WAL, since when, and what their providers say of them. */
+/** The history of a repository's keys: which keys protect which backups and WAL, since when, and what their providers say of them. */
 public record KeyHistory(
         List<EncryptionKey> encryptionKeys,
         List<RepositoryKey> repositoryKeys,

@@ -7,7 +7,7 @@ import io.tidemark.pipeline.maintenance.init.InitReport;
 import java.util.List;
 
 /**
- * What one run has done. Objects, bytes and backups are those of this run.
+ * The result of one run. Objects, bytes and backups are those of this run.
  *
  * @param nodes the nodes that have written to the source when they should no longer have
  * @param onlyElsewhere what other repositories of the old configuration have, or may have, and the new one lacks

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user asks of one run.
+ * The options of one run.
  *
  * @param from the repository to read; null for the first required one
  * @param backup the only backup to export; null for the whole history

@@ -42,7 +42,7 @@ final class Selection {
     private final Predicate<CatalogName> data;
     private final boolean hasUnreadableBackup;
 
-    /** What becomes of each kind of object. */
+    /** How each kind of object is copied. */
     enum Part {
         /** WAL, and pg_tde's keys. */
         DATA,

@@ -98,7 +98,7 @@ public final class SealedObjects {
 
     /**
      * Returns the same objects, whose files are read without computing their SHA-256. The encryption still proves that each byte is as it was
-     * stored, and Zstandard's checksums that it expands to what was compressed. Not for files that go to PostgreSQL.
+     * stored, and Zstandard's checksums that it expands to what was compressed.
      */
     public SealedObjects withoutDigests() {
         return new SealedObjects(this, reading.withoutDigests(), walDecryption, witness);
@@ -112,9 +112,14 @@ public final class SealedObjects {
         return new SealedObjects(this, reading.rememberingFacts(), walDecryption, witness);
     }
 
-    /** Returns the same objects, which are stored through a decorator of their store. */
+    /** Returns the same objects, which are stored and read through a decorator of their store. The witness checks damage without it. */
     public SealedObjects storedThrough(ObjectStore decorator) {
-        return new SealedObjects(this, decorator, reading.through(decorator), walDecryption, witness);
+        return new SealedObjects(
+                this,
+                decorator,
+                reading.through(decorator),
+                walDecryption,
+                (decorated, name) -> witness.met(witnessedBy(DamageWitness.NOBODY), name));
     }
 
     public SealedObjects witnessedBy(DamageWitness other) {

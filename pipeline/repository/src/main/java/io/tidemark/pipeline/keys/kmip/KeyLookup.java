@@ -207,14 +207,14 @@ public final class KeyLookup {
     }
 
     /** Returns the dangers for this key; none if the server does not tell its attributes. */
-    public Mono<Set<KeyRisk>> perils(UniqueIdentifier id, Instant now) {
+    public Mono<Set<KeyRisk>> risks(UniqueIdentifier id, Instant now) {
         return service.ask(new GetAttributes(id, List.of()))
                 .flatMap(attributes -> isNamedTwice(attributes).map(twice -> {
-                    Set<KeyRisk> perils = KeyRisk.among(attributes, now);
+                    Set<KeyRisk> risks = KeyRisk.among(attributes, now);
                     if (twice) {
-                        perils.add(KeyRisk.NAMESAKES);
+                        risks.add(KeyRisk.NAMESAKES);
                     }
-                    return perils;
+                    return risks;
                 }))
                 .onErrorReturn(KeysFailed.class, Set.of());
     }

@@ -43,13 +43,13 @@ public final class KeyFetch {
     /**
      * What the user may see.
      *
-     * @param perils the dangers for the key, as far as its server tells them
+     * @param risks the dangers for the key, as far as its server tells them
      * @param bytes the length of the key
      * @param checkValue null if this is not an AES key of 16 or 32 bytes
      */
     public record Shown(
             Entry entry,
-            Set<KeyRisk> perils,
+            Set<KeyRisk> risks,
             int bytes,
             @Nullable CheckValue checkValue) {}
 
@@ -60,15 +60,15 @@ public final class KeyFetch {
         }
         KeyLookup lookup = new KeyLookup(service);
         Entry entry = await(lookup.one(choice));
-        Set<KeyRisk> perils = await(lookup.perils(entry.id(), clock.instant()));
+        Set<KeyRisk> risks = await(lookup.risks(entry.id(), clock.instant()));
         try (ManagedObject object =
-                await(object(entry, how).onErrorMap(KeysFailed.class, failure -> explained(failure, perils)))) {
+                await(object(entry, how).onErrorMap(KeysFailed.class, failure -> explained(failure, risks)))) {
             byte[] key = object.key().material().insecureCopy();
             try {
                 if (reveal != null) {
                     RevealedFile.write(reveal, key);
                 }
-                return new Shown(entry, perils, key.length, checkValue(object, key));
+                return new Shown(entry, risks, key.length, checkValue(object, key));
             } finally {
                 Arrays.fill(key, (byte) 0);
             }
@@ -76,14 +76,14 @@ public final class KeyFetch {
     }
 
     /** Explains a refusal. Servers give the same reason for a key that may not leave them as for the key of another owner. */
-    private static KeysFailed explained(KeysFailed failure, Set<KeyRisk> perils) {
-        return perils.stream()
+    private static KeysFailed explained(KeysFailed failure, Set<KeyRisk> risks) {
+        return risks.stream()
                 .filter(KeyRisk::keepsTheKeyInside)
-                .filter(peril -> failure.reason() == KeysFailed.Reason.DENIED)
+                .filter(risk -> failure.reason() == KeysFailed.Reason.DENIED)
                 .findFirst()
-                .map(peril -> new KeysFailed(
+                .map(risk -> new KeysFailed(
                         KeysFailed.Reason.DENIED,
-                        failure.getMessage() + "; " + peril.words(),
+                        failure.getMessage() + "; " + risk.words(),
                         "as a recipient it can be used with `how: encrypt`; if pg_tde needs it, ask the server's operator "
                                 + "to make it extractable",
                         failure))

@@ -1,4 +1,4 @@
-/** What keeps the recovery sheet true while a site changes. */
+/** Keeps the recovery sheet true while a site changes. */
 @NullMarked
 package io.tidemark.pipeline.engine.operation.sheet;
 

@@ -51,16 +51,16 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
      * @param since see {@link VerifyRequest}
      * @param maxTime for all repositories together; null for no limit
      */
-    public record Wish(
+    public record Options(
             @Nullable BackupLabel backup,
             @Nullable Instant since,
             @Nullable Duration maxTime,
             Share share,
             Repairing repairing,
             VerifyRequest.Digests digests) {
-        /** Returns the wish for everything that no run has verified since a time. */
-        public static Wish allSince(Instant time) {
-            return new Wish(null, time, null, Share.WHOLE, Repairing.NO, VerifyRequest.Digests.SAMPLED);
+        /** Returns the options for everything that no run has verified since a time. */
+        public static Options allSince(Instant time) {
+            return new Options(null, time, null, Share.WHOLE, Repairing.NO, VerifyRequest.Digests.SAMPLED);
         }
     }
 
@@ -96,42 +96,42 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
     }
 
     /** Goes on with the next repository if one fails. */
-    public List<Verified> run(List<RepositorySettings> repositories, Wish wish, Progress progress) {
+    public List<Verified> run(List<RepositorySettings> repositories, Options options, Progress progress) {
         List<Verified> all = new ArrayList<>();
         Progress total = new Continued(progress);
-        Instant end = wish.maxTime() == null ? null : site.clock().instant().plus(wish.maxTime());
+        Instant end = options.maxTime() == null ? null : site.clock().instant().plus(options.maxTime());
         for (RepositorySettings settings : repositories) {
             Instant now = site.clock().instant();
             // Each repository gets an equal part of the time that is left.
             Instant until = end == null
                     ? null
                     : now.plusMillis(Duration.between(now, end).toMillis() / (repositories.size() - all.size()));
-            all.add(run(settings, wish, until, total));
+            all.add(run(settings, options, until, total));
         }
-        if (wish.backup() != null
+        if (options.backup() != null
                 && all.stream()
                         .allMatch(one -> one.failure() == null && one.systems().isEmpty())) {
-            throw new UsageError("no repository has a backup " + wish.backup(), "`tidemark info` lists them");
+            throw new UsageError("no repository has a backup " + options.backup(), "`tidemark info` lists them");
         }
         return all;
     }
 
-    private Verified run(RepositorySettings settings, Wish wish, @Nullable Instant until, Progress progress) {
+    private Verified run(RepositorySettings settings, Options options, @Nullable Instant until, Progress progress) {
 
         VerifyRequest request = new VerifyRequest(
-                wish.backup(),
-                wish.since(),
+                options.backup(),
+                options.since(),
                 until,
-                wish.share(),
+                options.share(),
                 Math.min(MOST_AT_ONCE, site.configuration().limits().workers() + 1),
                 TemporaryDirectory.forLargeFiles(),
-                wish.digests());
+                options.digests());
         List<VerifyReport> reports = new ArrayList<>();
         List<Repository> sources = new ArrayList<>();
         // A wrong setting is thrown here, and ends the command at once.
         Mono<Repository> opening = site.open(cluster, settings);
         try (Repository repository = await(opening)) {
-            if (wish.repairing() == Repairing.YES) {
+            if (options.repairing() == Repairing.YES) {
                 openOthers(repository, sources);
             }
             for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
