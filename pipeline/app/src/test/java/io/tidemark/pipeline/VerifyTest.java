@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -415,6 +416,26 @@ final class VerifyTest {
         try (Stream<Path> all = Files.walk(scratch.resolve("repository"))) {
             assertThat(all).noneMatch(file -> file.toString().contains("/damage/"));
         }
+    }
+
+    /** Such pages, as those of a backup without pg_tde's key, are expanded in pieces that end anywhere. */
+    @Test
+    void pagesThatDoNotCompress_areNoDamage(@TempDir Path scratch) throws IOException {
+        RecordedCluster noisy = new RecordedCluster(scratch);
+        noisy.must("init", "--without-recovery-key");
+        noisy.at("keys").archive("89");
+        byte[] noise = new byte[2 << 20];
+        new Random(9402).nextBytes(noise);
+        write(noisy.data.resolve("noise"), noise);
+        noisy.backup();
+        noise[100 * 8192]++;
+        write(noisy.data.resolve("noise"), noise);
+        noisy.later(Duration.ofMinutes(1));
+        noisy.backup();
+
+        Ended ended = noisy.run("verify");
+
+        assertThat(ended.code()).as(ended.said()).isZero();
     }
 
     @Test

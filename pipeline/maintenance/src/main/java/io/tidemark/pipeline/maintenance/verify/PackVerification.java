@@ -170,7 +170,7 @@ final class PackVerification {
         @Override
         public void take(ByteBuffer expanded) {
             while (!open.isEmpty() && expanded.hasRemaining()) {
-                int part = Math.min(page.remaining(), expanded.remaining());
+                int part = Math.min(page.capacity() - (int) (length % page.capacity()), expanded.remaining());
                 ByteBuffer bytes = expanded.slice(expanded.position(), part);
                 expanded.position(expanded.position() + part);
                 long number = length / page.capacity();
