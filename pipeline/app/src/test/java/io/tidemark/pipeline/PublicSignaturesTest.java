@@ -28,7 +28,7 @@ final class PublicSignaturesTest {
     private static final String MUST_IMPLEMENT = " must implement ";
 
     @ParameterizedTest
-    @ValueSource(strings = {"kmip", "crypto", "sinks"})
+    @ValueSource(strings = {"kmip", "crypto", "sinks", "pipeline.api"})
     void library_hasEverySignatureThatWasReleased(String module) throws IOException {
         SortedSet<String> now = signatures(module);
         Files.write(Files.createDirectories(Path.of("target/released")).resolve(module + ".api"), now);
