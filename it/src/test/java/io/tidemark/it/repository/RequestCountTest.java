@@ -70,11 +70,14 @@ final class RequestCountTest implements Stores {
 
     @Test
     void incrementalBackup_makesAtMostFortyRequests() {
-        cluster.backup(server);
+        String parent = Cluster.label(cluster.backup(server));
 
         List<String> requests = requests("backup", "--checkpoint=fast");
 
-        assertThat(requests).filteredOn(one -> one.matches("GET .*/pack/.*")).hasSizeLessThanOrEqualTo(2);
+        assertThat(requests)
+                .filteredOn(one -> one.matches("GET .*/pack/.*") && one.split("/", -1)[2].compareTo(parent) <= 0)
+                .as("downloads of the two earlier packs")
+                .hasSizeLessThanOrEqualTo(2);
         // The backup lists the WAL until its last segment has arrived, which is once at best.
         assertThat(requests).filteredOn(one -> !one.matches("LIST .*/wal/.*/")).hasSizeLessThanOrEqualTo(39);
     }

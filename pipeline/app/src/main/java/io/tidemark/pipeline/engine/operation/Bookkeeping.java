@@ -3,9 +3,9 @@ package io.tidemark.pipeline.engine.operation;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
 
-import io.tidemark.pipeline.catalog.OneListing;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.sealed.OneListing;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.Site;

@@ -4,7 +4,6 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.OneListing;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
@@ -13,6 +12,7 @@ import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.sealed.OneListing;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.failure.IntegrityFailed;

@@ -122,7 +122,8 @@ public final class ConfigurationReader {
             if (!named.isEmpty()) {
                 throw new UsageError(
                         "configuration file " + named + " does not exist",
-                        "named by " + (config != null ? "--config" : "TIDEMARK_CONFIG"),
+                        "named by " + (config != null ? "--config" : "TIDEMARK_CONFIG")
+                                + ". If this host has none yet, `tidemark setup` writes it",
                         e);
             }
             return new EffectiveConfiguration.Text("", "");

@@ -1,6 +1,5 @@
-package io.tidemark.pipeline.catalog;
+package io.tidemark.pipeline.catalog.sealed;
 
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog;
+package io.tidemark.pipeline.catalog.sealed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
