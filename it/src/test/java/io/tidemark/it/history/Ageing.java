@@ -68,7 +68,8 @@ final class Ageing {
         Writes.transaction(history, 5);
         Backups.online(history);
         history.must(List.of("expire", RULE + "keep-daily=7", RULE + "window=14d", RULE + "grace=0s"));
-        history.tidemark(List.of("check"));
+        Cluster.execute(history.production().session(), "SELECT pg_create_restore_point('tidemark-check-1')");
+        history.archiveEverything();
         assertThat(history.must(List.of("timeline")).said())
                 .contains("wal_level was minimal")
                 .doesNotContain("tidemark-check-");
