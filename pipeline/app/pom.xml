@@ -309,7 +309,7 @@
               <executable>${tree}/deploy/build/commit</executable>
               <arguments>
                 <argument>${tree}</argument>
-                <argument>${project.build.outputDirectory}/io/tidemark/pipeline/engine/console/commit.txt</argument>
+                <argument>${project.build.outputDirectory}/io/tidemark/pipeline/engine/text/commit.txt</argument>
               </arguments>
             </configuration>
           </execution>
