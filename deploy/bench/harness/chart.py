@@ -19,6 +19,7 @@ ROWS = (
     ("The same with --start", [STARTED], [RESTORE, REPLAY]),
 )
 COLOURS = ("#14476e", "#4f9bc9", "#d9922e", "#77808a")
+FONT = 'font-family="sans-serif" font-size="13" fill="#1f2933"'
 WIDTH, LEFT, RIGHT, TOP, BAR, GAP = 720, 180, 660, 100, 17, 14
 
 
@@ -52,8 +53,7 @@ def svg(runs: dict[str, list[float]]) -> str:
     scale = (RIGHT - LEFT) / max(1.0, math.ceil(2 * max(max(run) for run in runs.values())) / 2)
     title = "Tidemark's time as a ratio of pgBackRest's: shorter is faster"
     parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" role="img"'
-        ' font-family="sans-serif" font-size="13" fill="#1f2933">',
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" role="img" {FONT}>',
         f"<title>{title}</title>",
         '<rect width="100%" height="100%" fill="#fff"/>',
         _text(20, 30, title, 'font-size="16" font-weight="bold"'),
