@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -27,7 +28,8 @@ class CachingKeyProviderRaceTest {
 
     private final ScriptedKeyProvider behind = new ScriptedKeyProvider();
     private final Scheduler timers = Schedulers.newParallel("timers", 2);
-    private final Scheduler answers = Schedulers.newBoundedElastic(2, 100_000, "answers");
+    private final ExecutorService answering = Executors.newFixedThreadPool(2);
+    private final Scheduler answers = Schedulers.fromExecutorService(answering);
     private final ExecutorService threads = Executors.newFixedThreadPool(4);
     private final CachingKeyProvider cache = new CachingKeyProvider(
             slowly(behind),
@@ -57,7 +59,9 @@ class CachingKeyProviderRaceTest {
         }
 
         cache.close();
-        answers.disposeGracefully().block(Duration.ofSeconds(20));
+        // A cancelled answer may still be running, although its worker counts as idle.
+        answering.shutdown();
+        assertThat(answering.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
 
         assertThat(behind.allWiped()).isTrue();
     }
