@@ -44,6 +44,6 @@ final class SmallObjectsTest {
     }
 
     private void put(byte[] content) {
-        store.putIfAbsent(MANIFEST, ObjectBody.of(content)).block();
+        assertThat(store.putIfAbsent(MANIFEST, ObjectBody.of(content)).block()).isNotNull();
     }
 }

@@ -32,7 +32,7 @@ final class OneListingTest {
 
     @Test
     void cancelledListing_answersNothing() {
-        listed.list("a/").take(1).blockLast();
+        assertThat(listed.list("a/").take(1).blockLast()).isNotNull();
 
         assertThat(names("a/2")).containsExactly("a/2");
     }
