@@ -43,7 +43,7 @@ final class KmipFetchText {
             KmipKey key,
             int bytes,
             @Nullable String checkValue,
-            List<String> risks,
+            List<String> perils,
             @Nullable Path revealed) {}
 
     ExitCode run(CommandContext context, String command, How how) {

@@ -97,7 +97,7 @@ final class KmipKeyCommandsTest {
     void get_ofAKeyThatMayNotLeaveItsServer_saysThatThisIsWhy() {
         KmsUnderTest kms = kms(Dialect.COSMIAN);
         String id = kms.kms.keep("alice", "tidemark-prod", KEY);
-        assertThat(json(kms.run("get", id, "--json")).getAsJsonArray("risks")).isEmpty();
+        assertThat(json(kms.run("get", id, "--json")).getAsJsonArray("perils")).isEmpty();
         kms.kms.keepInside(id);
 
         Ended ended = kms.run("get", id);
