@@ -129,3 +129,4 @@ nav:
           - decisions/0007-java-start.md
           - decisions/0008-sftp.md
           - decisions/0009-promotions.md
+          - decisions/0010-remaining-costs.md
