@@ -96,8 +96,10 @@ record Primary(
 
     private static boolean hasKeyFiles(Targets targets, SystemIdentifier system) {
         return targets.all().stream()
-                .anyMatch(repository ->
-                        await(repository.objects().names(system + "/tde/").hasElements()));
+                .anyMatch(repository -> await(repository
+                        .objects()
+                        .names(ObjectNames.capturePrefix(system))
+                        .hasElements()));
     }
 
     /** SHOW ALL hides the settings of an extension that is not loaded. The older WAL of such a server may still have rows of encrypted tables. */

@@ -35,7 +35,7 @@ public final class CaptureReader {
 
     /** Returns the captures of a node, ordered by time. */
     public Flux<CaptureName> of(Node node) {
-        return objects.names(system + "/tde/" + node + "/")
+        return objects.names(ObjectNames.capturePrefix(system) + node + "/")
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .ofType(CatalogName.Capture.class)
                 .map(CatalogName.Capture::capture);
@@ -43,7 +43,7 @@ public final class CaptureReader {
 
     /** Returns the captures of all nodes. */
     public Flux<CatalogName.Capture> all() {
-        return objects.names(system + "/tde/")
+        return objects.names(ObjectNames.capturePrefix(system))
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .ofType(CatalogName.Capture.class);
     }
@@ -77,7 +77,7 @@ public final class CaptureReader {
 
     /** Returns the captures whose internal keys are stored too, ordered by time. */
     public Flux<CaptureName> keysOf(Node node) {
-        return objects.names(system + "/tde-keys/" + node + "/")
+        return objects.names(ObjectNames.captureKeysPrefix(system) + node + "/")
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .ofType(CatalogName.CaptureKeys.class)
                 .map(CatalogName.CaptureKeys::capture);

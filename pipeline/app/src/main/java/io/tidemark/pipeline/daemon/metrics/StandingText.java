@@ -160,15 +160,11 @@ final class StandingText {
     private String text(Finding finding) {
         Concern concern = requireNonNull(finding.concern());
         return reader == Reader.OWNER
-                ? oneLine(finding.text() + (finding.hint() == null ? "" : "\nHINT: " + finding.hint()))
+                ? HintedMessage.inOneLine(finding.text() + (finding.hint() == null ? "" : "\nHINT: " + finding.hint()))
                 : (finding.subject().isEmpty() ? "" : finding.subject() + ": ")
                         + (finding.leavesDoubt()
                                 ? "it is not known yet whether " + concern.sentence()
                                 : concern.sentence() + "; run " + concern.command(finding.subject()));
-    }
-
-    private static String oneLine(String message) {
-        return HintedMessage.inOneLine(message);
     }
 
     private String wal(Standing.Wal wal) {
@@ -216,7 +212,7 @@ final class StandingText {
             more(
                     "errors",
                     counts(repository.errors()) + "; last " + ago(error.at()) + " ago"
-                            + (reader == Reader.OWNER ? ": " + oneLine(error.message()) : ""));
+                            + (reader == Reader.OWNER ? ": " + HintedMessage.inOneLine(error.message()) : ""));
         }
         RecoveryWindow span = repository.span();
         if (span != null && span.lastBackup() != null) {

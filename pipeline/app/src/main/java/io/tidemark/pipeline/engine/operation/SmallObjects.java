@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.engine.operation;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.tidemark.pipeline.catalog.SmallObject;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -15,7 +13,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoredObject;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +37,7 @@ final class SmallObjects extends ForwardingStore {
     /** The objects that may be kept, with the most bytes that each may have. Listings end with the newest ones. */
     private final Map<ObjectName, Integer> candidates = new LinkedHashMap<>();
 
-    private final Map<ObjectName, Mono<byte[]>> contents = new HashMap<>();
+    private final Map<ObjectName, Mono<ByteBuffer>> contents = new HashMap<>();
     private long room = MOST_TOGETHER;
 
     SmallObjects(ObjectStore store) {
@@ -85,14 +83,14 @@ final class SmallObjects extends ForwardingStore {
     }
 
     /** Empty for an object that is not kept. A failure of the store is not kept either. */
-    private synchronized Mono<byte[]> content(ObjectName name) {
+    private synchronized Mono<ByteBuffer> content(ObjectName name) {
         Integer mostBytes = candidates.get(name);
         if (mostBytes != null && mostBytes <= room && !contents.containsKey(name)) {
             room -= mostBytes;
             contents.put(
                     name,
                     SmallObject.read(store(), name, mostBytes)
-                            .map(bytes -> Optional.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(bytes))))
+                            .map(Optional::of)
                             .onErrorReturn(IntegrityFailed.class, Optional.empty())
                             .cacheInvalidateIf(any -> false)
                             .flatMap(Mono::justOrEmpty));
@@ -111,8 +109,8 @@ final class SmallObjects extends ForwardingStore {
     @Override
     public Flux<ByteBuf> get(ObjectName name, ByteRange range) {
         return Mono.defer(() -> content(name))
-                .filter(all -> range.end() <= all.length)
-                .map(all -> Buffers.of(Arrays.copyOfRange(all, (int) range.offset(), (int) range.end())))
+                .filter(all -> range.end() <= all.limit())
+                .map(all -> Buffers.of(all.slice((int) range.offset(), (int) (range.end() - range.offset()))))
                 .defaultIfEmpty(super.get(name, range))
                 .flatMapMany(bytes -> bytes);
     }

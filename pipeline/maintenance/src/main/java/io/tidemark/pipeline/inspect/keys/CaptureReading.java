@@ -45,7 +45,8 @@ final class CaptureReading {
 
     /** Returns all captures. If there are none, this costs one listing. */
     Captured all() {
-        List<Read> all = readAll(awaitList(KeyAudit.bounded(repository.store().list(system + "/tde/"))));
+        List<Read> all =
+                readAll(awaitList(KeyAudit.bounded(repository.store().list(ObjectNames.capturePrefix(system)))));
         KnownKeys keys = new KnownKeys();
         for (Read read : all) {
             read.capture().principals().values().forEach(keys::add);

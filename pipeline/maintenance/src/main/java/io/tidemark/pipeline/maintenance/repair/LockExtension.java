@@ -55,8 +55,8 @@ public final class LockExtension {
             if (!kept.isEmpty()) {
                 locked += await(locks.each(Flux.concat(
                         ofBackups(repository, system, kept),
-                        names(repository, system.system() + "/tde/"),
-                        names(repository, system.system() + "/tde-keys/"))));
+                        names(repository, ObjectNames.capturePrefix(system.system())),
+                        names(repository, ObjectNames.captureKeysPrefix(system.system())))));
                 locked += await(locks.byDirectory(wal(repository, system, kept)));
                 locked += await(locks.each(streamedOnly(repository, system)));
             }

@@ -111,9 +111,10 @@ final class VerifyScope implements AutoCloseable {
                 .filter(damage -> request.share().has(ArchivedWal.sharedAs(damage.object())))
                 .forEach(verdicts::add);
         // Captures are stored before what needs them, so they are listed last.
-        for (String part : List.of("/tde/", "/tde-keys/")) {
+        for (String prefix :
+                List.of(ObjectNames.capturePrefix(system.system()), ObjectNames.captureKeysPrefix(system.system()))) {
             awaitEach(
-                    objects.list(system.system() + part),
+                    objects.list(prefix),
                     object -> ObjectNames.parse(object.name())
                             .ifPresent(name -> storedCaptures.put(name.original(), object.sizeBytes())));
         }

@@ -76,7 +76,7 @@ public final class BackupClosure {
                             captures.put(ObjectNames.capture(system.system(), line.node(), line.capture()), line));
         }
         if (!captures.isEmpty()) {
-            awaitEach(repository.objects().names(system.system() + "/tde/"), captures::remove);
+            awaitEach(repository.objects().names(ObjectNames.capturePrefix(system.system())), captures::remove);
         }
         Set<ManifestLine> lacking = new HashSet<>(captures.values());
         await(PackListing.lacking(repository.store()::list, system.system(), packs))

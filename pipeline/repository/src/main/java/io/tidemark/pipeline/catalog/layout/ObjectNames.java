@@ -193,6 +193,16 @@ public final class ObjectNames {
         return rivalPrefix(system) + timeline + "/" + file + ".";
     }
 
+    /** Returns the prefix of all copies of pg_tde's key files of a system. The name of a node follows it. */
+    public static String capturePrefix(SystemIdentifier system) {
+        return system + "/tde/";
+    }
+
+    /** Returns the prefix of the internal keys of those copies. The name of a node follows it. */
+    public static String captureKeysPrefix(SystemIdentifier system) {
+        return system + "/tde-keys/";
+    }
+
     /** Returns the prefix of all backups of a system. */
     public static String backupPrefix(SystemIdentifier system) {
         return system + "/backup/";

@@ -97,8 +97,8 @@ public final class SealedObjects {
     }
 
     /**
-     * Returns the same objects, whose files are read without computing their SHA-256. The encryption still proves that each byte is as it was
-     * stored, and Zstandard's checksums that it expands to what was compressed.
+     * Returns the same objects, but a read does not compute the SHA-256 of a file. It still notices damage, because AES-GCM checks the stored
+     * bytes and Zstandard checks the expanded ones.
      */
     public SealedObjects withoutDigests() {
         return new SealedObjects(this, reading.withoutDigests(), walDecryption, witness);
