@@ -5,6 +5,7 @@ import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.servers.MinioProcess;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,18 @@ public final class Minio implements S3Server, AutoCloseable {
     /** Makes a bucket with Object Lock. */
     public String newLockingBucket() {
         return newBucket(Map.of("x-amz-bucket-object-lock-enabled", "true"));
+    }
+
+    /** Makes a bucket whose default rule locks each object for three days in the mode COMPLIANCE. */
+    public String newComplianceBucket() throws GeneralSecurityException {
+        String bucket = newLockingBucket();
+        new SignedRequests(endpoint, OWNER)
+                .configure(
+                        bucket,
+                        "object-lock",
+                        "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>"
+                                + "<Mode>COMPLIANCE</Mode><Days>3</Days></DefaultRetention></Rule></ObjectLockConfiguration>");
+        return bucket;
     }
 
     private String newBucket(Map<String, String> headers) {

@@ -1,5 +1,7 @@
 package io.tidemark.it.s3;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,7 +65,20 @@ public final class SignedRequests {
         return send(method, path, query, headers, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Does the same with any bytes. */
+    /**
+     * Gives a bucket a setting, and fails if the server refuses it.
+     *
+     * @param setting such as {@code lifecycle}
+     */
+    public void configure(String bucket, String setting, String xml) throws GeneralSecurityException {
+        String digest = Base64.getEncoder()
+                .encodeToString(MessageDigest.getInstance("MD5").digest(xml.getBytes(StandardCharsets.UTF_8)));
+        HttpResponse<String> answer =
+                send("PUT", "/" + bucket, Map.of(setting, ""), Map.of("content-md5", digest), xml);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    }
+
+    /** Does the same as {@link #send(String, String, Map, Map, String)} with any bytes. */
     HttpResponse<String> send(
             String method, String path, Map<String, String> query, Map<String, String> headers, byte[] content) {
         String time = TIME.format(Instant.now());

@@ -49,6 +49,9 @@ final class S3Hints {
         if (words.contains("content-md5") || code.equals("MissingContentMD5")) {
             return "the bucket locks its objects, which need a checksum: s3.checksum: crc32c sends one";
         }
+        if (words.contains("wormprotected")) {
+            return "the object is locked. If the bucket's default lock is COMPLIANCE, set object-lock.mode to compliance";
+        }
         if (words.contains("objectlock")) {
             return "does the bucket have Object Lock? object-lock.retention needs it; if it does not, remove that setting";
         }

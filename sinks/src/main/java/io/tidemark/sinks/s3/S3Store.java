@@ -36,6 +36,7 @@ import reactor.core.publisher.SynchronousSink;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -335,7 +336,18 @@ public final class S3Store implements ObjectStore {
         return requests.head(name)
                 .switchIfEmpty(Mono.error(() -> missing(name)))
                 .filter(found -> !isLocked(found, until))
-                .flatMap(found -> requests.retain(name, lock, until));
+                .flatMap(found -> requests.retain(name, lock, until)
+                        .onErrorMap(
+                                error -> isStricter(found, lock)
+                                        && (error instanceof AccessRefused || error instanceof StoreUnsuitable),
+                                error -> new AccessRefused(
+                                        "the object is locked in the mode COMPLIANCE, but object-lock.mode is governance",
+                                        error)));
+    }
+
+    /** A lock cannot be extended in a weaker mode. Stores refuse that with different errors, which do not name the mode. */
+    private static boolean isStricter(HeadObjectResponse object, WriteOptions.Lock lock) {
+        return object.objectLockMode() == ObjectLockMode.COMPLIANCE && lock.mode() != WriteOptions.Lock.Mode.COMPLIANCE;
     }
 
     /** Returns whether the object is already locked at least until then. */

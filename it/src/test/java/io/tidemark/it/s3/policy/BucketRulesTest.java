@@ -7,15 +7,15 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.Minio;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.SignedRequests;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.Base64;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A bucket's own rules can delete objects that Tidemark needs. */
+/** A bucket's own rules can delete objects that Tidemark needs, or lock them in another mode than its own. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class BucketRulesTest {
     @Test
@@ -25,12 +25,7 @@ final class BucketRulesTest {
         String rule =
                 "<LifecycleConfiguration><Rule><ID>tidy</ID><Status>Enabled</Status><Filter><Prefix></Prefix></Filter>"
                         + "<Expiration><Days>30</Days></Expiration></Rule></LifecycleConfiguration>";
-        String digest = Base64.getEncoder()
-                .encodeToString(MessageDigest.getInstance("MD5").digest(rule.getBytes(StandardCharsets.UTF_8)));
-        assertThat(new SignedRequests(minio.endpoint(), minio.owner())
-                        .send("PUT", "/" + bucket, Map.of("lifecycle", ""), Map.of("content-md5", digest), rule)
-                        .statusCode())
-                .isEqualTo(200);
+        new SignedRequests(minio.endpoint(), minio.owner()).configure(bucket, "lifecycle", rule);
 
         try (Cluster cluster = new Cluster(environment, 17, List.of("far"))
                 .inBucket("far", minio, bucket)
@@ -38,6 +33,29 @@ final class BucketRulesTest {
             cluster.initRepositories();
 
             assertThat(cluster.run("init").errors()).contains("warning", "tidy", "30 days");
+        }
+    }
+
+    @Test
+    void backup_thatCannotExtendALockInComplianceMode_namesTheSettingThatHelps(
+            TestEnvironment environment, S3Servers servers) throws Exception {
+        Minio minio = servers.minio();
+        String lock = "--set=repository.far.s3.object-lock.";
+        try (Cluster cluster =
+                new Cluster(environment, 17, List.of("far")).inBucket("far", minio, minio.newComplianceBucket())) {
+            cluster.initRepositories();
+            PostgresServer server = cluster.newServer(Map.of());
+            server.start();
+
+            Programs.Outcome refused =
+                    cluster.startBackup(server, lock + "retention=9d").outcome(Duration.ofMinutes(5));
+
+            assertThat(refused.exit()).as(refused.said()).isEqualTo(6);
+            assertThat(refused.errors()).contains("is stored", "set object-lock.mode to compliance", "tidemark repair");
+            assertThat(cluster.product().run("repair", lock + "retention=9d").said())
+                    .contains("REFUSED", "object-lock.mode is governance");
+            cluster.run("repair", lock + "retention=9d", lock + "mode=compliance");
+            cluster.backup(server, lock + "retention=9d", lock + "mode=compliance");
         }
     }
 }

@@ -16,12 +16,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
+import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -38,9 +37,6 @@ final class DeletedBucketTest {
 
     private static final long SEED = 36_001;
     private static final String ROOT = "it/prod";
-    private static final String RULE =
-            "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>"
-                    + "<Mode>COMPLIANCE</Mode><Days>3</Days></DefaultRetention></Rule></ObjectLockConfiguration>";
 
     private final Cluster cluster;
     private final String bucket;
@@ -51,9 +47,9 @@ final class DeletedBucketTest {
     private final List<String> checks = new ArrayList<>();
     private String before = "";
 
-    DeletedBucketTest(TestEnvironment environment, S3Servers servers) throws IOException {
+    DeletedBucketTest(TestEnvironment environment, S3Servers servers) throws IOException, GeneralSecurityException {
         Minio minio = servers.minio();
-        bucket = minio.newLockingBucket();
+        bucket = minio.newComplianceBucket();
         owner = new SignedRequests(minio.endpoint(), minio.owner());
         gate = new PolicyGate(minio.owner());
         proxy = new ChaosProxy(minio.endpoint());
@@ -63,11 +59,6 @@ final class DeletedBucketTest {
 
     @BeforeAll
     void workAndDeleteEverything() throws Exception {
-        String digest = Base64.getEncoder()
-                .encodeToString(MessageDigest.getInstance("MD5").digest(RULE.getBytes(StandardCharsets.UTF_8)));
-        assertThat(owner.send("PUT", "/" + bucket, Map.of("object-lock", ""), Map.of("content-md5", digest), RULE)
-                        .statusCode())
-                .isEqualTo(200);
         cluster.initRepositories();
         PostgresServer server = cluster.newServerWith(ledger);
         checks.add(

@@ -65,6 +65,7 @@ public final class RepairCommand implements Verb {
                 out.json(done);
             } else {
                 text(done.report()).forEach(out::println);
+                refused(done.locks().refused(), done.locks().refusedCount()).forEach(out::println);
             }
         }
         return told(refused);
@@ -88,9 +89,15 @@ public final class RepairCommand implements Verb {
         lines.add("  objects       " + report.objects() + ", " + Amounts.size(report.bytes()));
         report.backups().forEach(label -> lines.add("  given up      backup " + label));
         report.kept().forEach(why -> lines.add("  left          " + Printable.of(why)));
-        report.refused().stream().limit(SHOWN).forEach(what -> lines.add("  REFUSED       " + Printable.of(what)));
-        if (report.refusedCount() > SHOWN) {
-            lines.add("  REFUSED       " + (report.refusedCount() - SHOWN) + " more; --json lists them");
+        lines.addAll(refused(report.refused(), report.refusedCount()));
+        return lines;
+    }
+
+    private static List<String> refused(List<String> named, long count) {
+        List<String> lines = new ArrayList<>();
+        named.stream().limit(SHOWN).forEach(what -> lines.add("  REFUSED       " + Printable.of(what)));
+        if (count > SHOWN) {
+            lines.add("  REFUSED       " + (count - SHOWN) + " more; --json lists them");
         }
         return lines;
     }
