@@ -3,6 +3,7 @@ package io.tidemark.it.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.launcher.FakeDaemon.Then;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the client as another user than the daemon, and as a user who is not in the system's user database. */
@@ -78,6 +80,21 @@ final class ClientOfOtherUsersTest {
                 .run();
 
         assertThat(ended.said().lines()).contains("own 120").allMatch(line -> line.matches("own 120|adopted [01]"));
+    }
+
+    /** Java calls such a user "?", while the owners of files are numbers. */
+    @Test
+    @ExtendWith(TestEnvironment.Provided.class)
+    void unknownUser_isNamedByNumber(TestEnvironment environment) throws IOException, InterruptedException {
+        Path file = Files.writeString(open.resolve("tidemark.yaml"), "repository:\n  nas:\n    directory: /backup\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+        Launch.Ended ended = Launch.of(
+                        environment.product().launcher(), "config", "set", "--config=" + file, "daemon.start=never")
+                .through("cd / && exec setpriv --reuid=54321 --regid=54321 --clear-groups \"$@\"")
+                .run();
+
+        assertThat(ended.said()).contains("user 54321 may not replace");
     }
 
     private static void everybodys(Path file) throws IOException {

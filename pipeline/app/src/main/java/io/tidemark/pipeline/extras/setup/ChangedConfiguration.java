@@ -94,10 +94,9 @@ public final class ChangedConfiguration {
     /** Fails if there are changes, and this user cannot replace the file. */
     public void requireWritable() {
         Path file = file(before.file());
-        if (!changes.isEmpty() && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling(".")))) {
+        if (!changes.isEmpty() && !isReplaceable(file)) {
             throw new UsageError(
-                    "user " + System.getProperty("user.name") + " may not replace " + file,
-                    "set these there yourself, and run the command again: " + changes);
+                    mayNotReplace(file), "set these there yourself, and run the command again: " + changes);
         }
     }
 
@@ -119,8 +118,21 @@ public final class ChangedConfiguration {
         try {
             SmallFile.replace(file, after.content().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e);
+            throw isReplaceable(file)
+                    ? new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e)
+                    : new StoreFailed(
+                            mayNotReplace(file),
+                            "run the command as a user who may write this file and its directory",
+                            e);
         }
+    }
+
+    private static boolean isReplaceable(Path file) {
+        return Files.isWritable(file) && Files.isWritable(file.resolveSibling("."));
+    }
+
+    private static String mayNotReplace(Path file) {
+        return "user " + System.getProperty("user.name") + " may not replace " + file;
     }
 
     private static Path file(EffectiveConfiguration.Text text) {
