@@ -33,9 +33,11 @@ import io.tidemark.pipeline.postgres.ServerNotice;
 import io.tidemark.pipeline.stage.tar.ForeignTar;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.MadeWal.Change;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.testing.Fault;
 import io.tidemark.sinks.testing.FaultyStore;
@@ -207,6 +209,35 @@ final class OnlineBackupTest {
         assertThat(result.repositories()).containsExactly("local");
         assertThat(result.dropped()).containsKey("far");
         assertThat(far.manifests()).isEmpty();
+    }
+
+    @Test
+    void run_whereAnOptionalRepositoryCannotOpenTheLastSegment_leavesItOut() {
+        Shelf far = bench.shelf("far", withUnreadableWal(), Requirement.OPTIONAL);
+        bench.archiveWal(shelf);
+        bench.archiveWal(far);
+
+        BackupResult result =
+                bench.online(served, advancing(Duration.ofSeconds(1))).run(system -> {});
+
+        assertThat(result.repositories()).containsExactly("local");
+        assertThat(result.dropped().get("far")).asString().contains("reading is denied");
+    }
+
+    @Test
+    void run_whereARequiredRepositoryCannotOpenTheLastSegment_isNotPublished() {
+        bench.archiveWal(shelf);
+        bench.archiveWal(bench.shelf("far", withUnreadableWal(), Requirement.REQUIRED));
+
+        assertThatThrownBy(() ->
+                        bench.online(served, advancing(Duration.ofSeconds(1))).run(system -> {}))
+                .hasMessageContaining("reading is denied");
+        assertThat(shelf.manifests()).isEmpty();
+    }
+
+    private static ObjectStore withUnreadableWal() {
+        return FaultyStore.of(
+                new MemoryStore(), Fault.get().named("/wal/").fails(new AccessRefused("reading is denied", null)));
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
@@ -124,8 +125,25 @@ final class ConsoleTextTest {
         assertThat(progress(Sink.TERMINAL, Verbosity.QUIET)).isEmpty();
     }
 
-    /** Shows 25 s of a run that does 512 MiB of 1 GiB at once and then hangs. */
+    @Test
+    void progress_amongSmallFiles_showsNoRateThatContradictsTheTime() {
+        String text = progress(Sink.OTHER, Verbosity.NORMAL, line -> {
+            line.expect(1 << 30, 100_000);
+            line.advance(512 << 20, 10_000);
+        });
+
+        assertThat(text).contains(" left").doesNotContain("10 s left", "MiB/s");
+    }
+
     private String progress(Sink sink, Verbosity verbosity) {
+        return progress(sink, verbosity, line -> {
+            line.expect(1 << 30);
+            line.advance(512 << 20);
+        });
+    }
+
+    /** Shows 25 s of a run that does some work at once and then hangs. */
+    private String progress(Sink sink, Verbosity verbosity, Consumer<ProgressLine> work) {
         VirtualTimeScheduler time = VirtualTimeScheduler.create();
         Clock virtual = new Clock() {
             @Override
@@ -145,9 +163,8 @@ final class ConsoleTextTest {
         };
         ProgressLine line = new ProgressLine("backup", console(sink, verbosity), virtual, time);
 
-        line.expect(1 << 30);
         String result = line.shownDuring(() -> {
-            line.advance(512 << 20);
+            work.accept(line);
             time.advanceTimeBy(Duration.ofSeconds(25));
             return "done";
         });

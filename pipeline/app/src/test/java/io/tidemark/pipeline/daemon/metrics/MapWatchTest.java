@@ -168,9 +168,22 @@ final class MapWatchTest {
         MapWatch.Page page = watch.look(standing(List.of(), null));
 
         assertThat(RecoveryPage.live(new StandingSection(page.standing())::write, page.maps()))
-                .contains("[no-backup]", "As of ", "streaming")
-                .doesNotContain("skipped");
+                .contains("[no-backup]", "As of ");
         assertThat(page.maps().get(0).map().newest()).isEmpty();
+    }
+
+    @Test
+    void topOfThePage_showsStreaming() {
+        assertThat(top()).contains("streaming");
+    }
+
+    @Test
+    void checkThatDoesNotApply_doesNotReadLikeAFault() {
+        assertThat(top()).contains("not tested").doesNotContain("skipped");
+    }
+
+    private static String top() {
+        return RecoveryPage.live(new StandingSection(standing(List.of(), null))::write, List.of());
     }
 
     private static Standing standing(List<Standing.Job> jobs, @Nullable String problem) {

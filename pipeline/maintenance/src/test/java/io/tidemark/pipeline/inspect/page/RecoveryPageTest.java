@@ -207,4 +207,15 @@ final class RecoveryPageTest {
                         "has failed: &lt;b&gt;broken",
                         "Damaged: a &lt;i&gt;pack is corrupt");
     }
+
+    @Test
+    void restorePointsOfCheck_areNotDrawn() {
+        RepositoryMap map = SampleMap.of(
+                "shop",
+                List.of(
+                        SampleMap.point("05T10:00", "before import"),
+                        SampleMap.point("05T11:00", "tidemark-check-1f")));
+
+        assertThat(RecoveryPage.file(List.of(map))).contains("before import").doesNotContain("tidemark-check-");
+    }
 }
