@@ -368,13 +368,15 @@ final class S3Requests {
                 .then();
     }
 
-    Mono<Void> retain(ObjectName name, WriteOptions.Lock lock, Instant until) {
+    /** @param bypass whether the new lock may replace one in the mode GOVERNANCE */
+    Mono<Void> retain(ObjectName name, WriteOptions.Lock lock, Instant until, boolean bypass) {
         String key = key(name);
         return call(
                         new Request("s3:PutObjectRetention", where(key)),
                         () -> client.putObjectRetention(request -> request.bucket(settings.bucket())
                                 .key(key)
                                 .retention(made -> made.mode(lock.mode().name()).retainUntilDate(until))
+                                .bypassGovernanceRetention(bypass ? Boolean.TRUE : null)
                                 .requestPayer(payer())
                                 .overrideConfiguration(within(QUICK).toBuilder()
                                         // MinIO before 2025 takes no other checksum here.

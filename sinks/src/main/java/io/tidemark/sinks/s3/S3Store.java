@@ -36,7 +36,6 @@ import reactor.core.publisher.SynchronousSink;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -336,18 +335,35 @@ public final class S3Store implements ObjectStore {
         return requests.head(name)
                 .switchIfEmpty(Mono.error(() -> missing(name)))
                 .filter(found -> !isLocked(found, until))
-                .flatMap(found -> requests.retain(name, lock, until)
-                        .onErrorMap(
-                                error -> isStricter(found, lock)
-                                        && (error instanceof AccessRefused || error instanceof StoreUnsuitable),
-                                error -> new AccessRefused(
-                                        "the object is locked in the mode COMPLIANCE, but object-lock.mode is governance",
-                                        error)));
+                .flatMap(found -> requests.retain(name, lock, until, /* bypass= */ false)
+                        .onErrorResume(
+                                error -> isRefusal(error) && hasOtherMode(found, lock),
+                                refusal -> changeMode(name, lock, until, refusal)));
     }
 
-    /** A lock cannot be extended in a weaker mode. Stores refuse that with different errors, which do not name the mode. */
-    private static boolean isStricter(HeadObjectResponse object, WriteOptions.Lock lock) {
-        return object.objectLockMode() == ObjectLockMode.COMPLIANCE && lock.mode() != WriteOptions.Lock.Mode.COMPLIANCE;
+    /** Stores refuse another mode for a locked object with different errors, which do not name the mode. */
+    private Mono<Void> changeMode(ObjectName name, WriteOptions.Lock lock, Instant until, Throwable refusal) {
+        if (lock.mode() == WriteOptions.Lock.Mode.GOVERNANCE) {
+            return Mono.error(new AccessRefused(
+                    "the object is locked in the mode COMPLIANCE, but object-lock.mode is governance", refusal));
+        }
+        // The new lock is longer and stricter, but any change of the mode counts as a bypass of the old one.
+        return requests.retain(name, lock, until, /* bypass= */ true)
+                .onErrorMap(
+                        S3Store::isRefusal,
+                        error -> new AccessRefused(
+                                "the object is still locked in the mode GOVERNANCE. To change that to object-lock.mode, run repair once"
+                                        + " with s3:PutObjectRetention and s3:BypassGovernanceRetention",
+                                error));
+    }
+
+    private static boolean isRefusal(Throwable error) {
+        return error instanceof AccessRefused || error instanceof StoreUnsuitable;
+    }
+
+    private static boolean hasOtherMode(HeadObjectResponse object, WriteOptions.Lock lock) {
+        String mode = object.objectLockModeAsString();
+        return mode != null && !mode.equalsIgnoreCase(lock.mode().name());
     }
 
     /** Returns whether the object is already locked at least until then. */
