@@ -7,6 +7,7 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.Minio;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.SignedRequests;
+import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.time.Duration;
@@ -37,25 +38,36 @@ final class BucketRulesTest {
     }
 
     @Test
-    void backup_thatCannotExtendALockInComplianceMode_namesTheSettingThatHelps(
-            TestEnvironment environment, S3Servers servers) throws Exception {
+    void locksInAnotherMode_areExtendedAfterTheStepsThatTheErrorsName(TestEnvironment environment, S3Servers servers)
+            throws Exception {
         Minio minio = servers.minio();
-        String lock = "--set=repository.far.s3.object-lock.";
-        try (Cluster cluster =
-                new Cluster(environment, 17, List.of("far")).inBucket("far", minio, minio.newComplianceBucket())) {
+        String bucket = minio.newComplianceBucket();
+        String retention = "--set=repository.far.s3.object-lock.retention=9d";
+        String mode = "--set=repository.far.s3.object-lock.mode=compliance";
+        try (ChaosProxy proxy = new ChaosProxy(minio.endpoint());
+                Cluster cluster = new Cluster(environment, 17, List.of("far")).inBucket("far", minio, bucket)) {
+            PolicyGate gate = new PolicyGate(minio.owner());
+            proxy.setGate(gate);
+            String[] asService =
+                    gate.options(cluster, proxy, "service", Policy.of("service", bucket, "it/prod"), retention, mode);
             cluster.initRepositories();
             PostgresServer server = cluster.newServer(Map.of());
             server.start();
 
-            Programs.Outcome refused =
-                    cluster.startBackup(server, lock + "retention=9d").outcome(Duration.ofMinutes(5));
+            Programs.Outcome refused = cluster.startBackup(server, retention).outcome(Duration.ofMinutes(5));
 
             assertThat(refused.exit()).as(refused.said()).isEqualTo(6);
-            assertThat(refused.errors()).contains("is stored", "set object-lock.mode to compliance", "tidemark repair");
-            assertThat(cluster.product().run("repair", lock + "retention=9d").said())
-                    .contains("REFUSED", "object-lock.mode is governance");
-            cluster.run("repair", lock + "retention=9d", lock + "mode=compliance");
-            cluster.backup(server, lock + "retention=9d", lock + "mode=compliance");
+            assertThat(refused.errors())
+                    .contains(
+                            "is stored",
+                            "object-lock.mode is governance",
+                            "set object-lock.mode to compliance",
+                            "tidemark repair");
+            // That backup has locked its own objects in the weaker mode.
+            assertThat(cluster.product().run("repair", asService).said())
+                    .contains("REFUSED", "s3:BypassGovernanceRetention");
+            cluster.run("repair", retention, mode);
+            cluster.backup(server, asService);
         }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.it.s3.Identity;
 import io.tidemark.it.s3.Minio;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.SignedRequests;
@@ -13,7 +12,6 @@ import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -107,18 +105,7 @@ final class DeletedBucketTest {
 
     /** Returns the options with which a command has only the rights of a policy, followed by more words. */
     private String[] as(String name, Policy policy, String... more) {
-        Identity identity = gate.register(name, policy);
-        List<String> words = new ArrayList<>(List.of(
-                "--set",
-                "repository.far.s3.endpoint=" + proxy.endpoint(),
-                "--set",
-                "repository.far.s3.access-key=file:"
-                        + cluster.newFile(name + ".id", identity.accessKey().getBytes(StandardCharsets.UTF_8)),
-                "--set",
-                "repository.far.s3.secret-key=file:"
-                        + cluster.newFile(name + ".secret", identity.secretKey().getBytes(StandardCharsets.UTF_8))));
-        words.addAll(List.of(more));
-        return words.toArray(String[]::new);
+        return gate.options(cluster, proxy, name, policy, more);
     }
 
     @AfterAll

@@ -1,8 +1,13 @@
 package io.tidemark.it.s3.policy;
 
+import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.s3.Identity;
+import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.Gate;
 import io.tidemark.it.s3.proxy.HttpHead;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,20 @@ final class PolicyGate implements Gate {
         Identity identity = new Identity("access-" + name, "secret-of-" + name);
         guests.put(identity.accessKey(), new Guest(identity, policy));
         return identity;
+    }
+
+    /** Does the same, and returns the options with which a command reaches the repository "far" as that identity, followed by more words. */
+    String[] options(Cluster cluster, ChaosProxy proxy, String name, Policy policy, String... more) {
+        Identity identity = register(name, policy);
+        String set = "--set=repository.far.s3.";
+        List<String> words = new ArrayList<>(List.of(
+                set + "endpoint=" + proxy.endpoint(),
+                set + "access-key=file:"
+                        + cluster.newFile(name + ".id", identity.accessKey().getBytes(StandardCharsets.UTF_8)),
+                set + "secret-key=file:"
+                        + cluster.newFile(name + ".secret", identity.secretKey().getBytes(StandardCharsets.UTF_8))));
+        words.addAll(List.of(more));
+        return words.toArray(String[]::new);
     }
 
     @Override

@@ -35,6 +35,9 @@ record RequestedAction(String action, String resource, Map<String, String> conte
         if (!request.field("x-amz-object-lock-mode").isEmpty()) {
             asked.add(new RequestedAction("s3:PutObjectRetention", resource, ofWriting(request, query)));
         }
+        if (!request.field("x-amz-bypass-governance-retention").isEmpty()) {
+            asked.add(new RequestedAction("s3:BypassGovernanceRetention", resource, Map.of()));
+        }
         String source = request.field("x-amz-copy-source");
         if (!source.isEmpty()) {
             asked.add(new RequestedAction("s3:GetObject", ARN + decode(source).replaceFirst("^/", ""), Map.of()));
