@@ -130,7 +130,8 @@ public final class Repositories {
         }
     }
 
-    private static boolean isSealed(ObjectName name) {
+    /** Returns whether the keyset encrypts this object. Fails for a name that Tidemark never writes. */
+    public static boolean isSealed(ObjectName name) {
         if (name.value().startsWith(ObjectNames.SPARES)) {
             return false;
         }

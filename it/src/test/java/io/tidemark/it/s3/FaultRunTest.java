@@ -4,10 +4,12 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.cluster.Repositories;
 import io.tidemark.it.s3.commands.BucketCommands;
 import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.FaultPlan;
 import io.tidemark.pipeline.backup.FakeCluster;
+import io.tidemark.pipeline.catalog.SmallObject;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
@@ -16,6 +18,7 @@ import io.tidemark.pipeline.maintenance.repair.RepairReport;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.StoredObject;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,10 +27,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -177,12 +182,14 @@ final class FaultRunTest {
                 .store()
                 .list("")
                 .map(StoredObject::name)
-                .filter(name ->
-                        !name.equals(ObjectNames.MARKER) && !name.value().startsWith(ObjectNames.KEYS))
                 .filter(name -> !OF_A_KILLED_PUT.matcher(name.value()).matches())
+                .filter(Repositories::isSealed)
                 .transform(inTurn(name -> repository.objects().verified(name).thenReturn(name.value()), 1))
                 .collectList());
 
+        assertThat(contents(commands, ObjectNames.SPARES))
+                .as("the spares are copies of the keyset")
+                .isEqualTo(contents(commands, ObjectNames.KEYS + "0"));
         assertThat(names).noneMatch(name -> name.contains(".again.") || name.contains("/rival/"));
         assertThat(names)
                 .filteredOn(name -> name.contains("/wal/"))
@@ -193,6 +200,16 @@ final class FaultRunTest {
                 .containsAll(run.labels().stream()
                         .map(label -> FakeCluster.SYSTEM + "/backup/" + label + "/manifest")
                         .toList());
+    }
+
+    private static Set<ByteBuffer> contents(BucketCommands commands, String prefix) {
+        return commands.with(repository -> repository
+                .store()
+                .list(prefix)
+                .map(StoredObject::name)
+                .filter(name -> !OF_A_KILLED_PUT.matcher(name.value()).matches())
+                .transform(inTurn(name -> SmallObject.read(repository.store(), name, 1 << 20), 1))
+                .collect(Collectors.toSet()));
     }
 
     private void backupsComeBack(BucketCommands commands, List<String> labels) throws IOException {
