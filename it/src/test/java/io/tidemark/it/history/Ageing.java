@@ -119,9 +119,8 @@ final class Ageing {
                 .contains("HAS 1 bad block");
         String label = Cluster.label(bad);
         for (String option : List.of("--immediate", "--backup=" + label)) {
-            assertThat(history.must(List.of("restore", "--dry-run", "--in-place", option))
-                            .said())
-                    .containsPattern("(?m)^backup +" + label);
+            assertThat(new Restores(history).plans(List.of(option))).as(option).isTrue();
+            assertThat(history.lastPlan()).containsPattern("(?m)^backup +" + label);
         }
 
         Backups.online(history);
