@@ -121,7 +121,7 @@ public final class ChangedConfiguration {
             throw isReplaceable(file)
                     ? new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e)
                     : new StoreFailed(
-                            mayNotReplace(file),
+                            mayNotReplace(file) + ": " + SystemWords.of(e),
                             "run the command as a user who may write this file and its directory",
                             e);
         }
