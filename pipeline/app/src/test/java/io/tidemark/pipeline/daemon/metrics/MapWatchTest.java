@@ -168,7 +168,8 @@ final class MapWatchTest {
         MapWatch.Page page = watch.look(standing(List.of(), null));
 
         assertThat(RecoveryPage.live(new StandingSection(page.standing())::write, page.maps()))
-                .contains("[no-backup]", "As of ");
+                .contains("[no-backup]", "As of ", "streaming")
+                .doesNotContain("skipped");
         assertThat(page.maps().get(0).map().newest()).isEmpty();
     }
 
