@@ -131,7 +131,7 @@ final class ChangedSiteTest {
     void mistake_changesNothing(int code, String words) throws IOException {
         String before = Files.readString(file);
 
-        site.run(code, "config " + words);
+        assertThat(site.run(code, "config " + words).err()).doesNotContain("--set");
 
         assertThat(file).hasContent(before);
     }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -136,10 +137,25 @@ abstract class ConfigChange implements Verb {
             }
             // The reader makes relative paths absolute, and lists of values with commas.
             Map<String, String> values = new LinkedHashMap<>();
-            read(context, text, set).lines().stream()
+            readWith(context, text, set).lines().stream()
                     .filter(line -> line.origin().equals("--set"))
                     .forEach(line -> values.put(line.key(), line.value()));
             return ConfigurationEdit.with(text, values);
+        }
+
+        /** The reader takes the words for values of --set, which the user has not typed. */
+        private static EffectiveConfiguration readWith(
+                CommandContext context, EffectiveConfiguration.Text file, List<String> set) {
+            try {
+                return read(context, file, set);
+            } catch (UsageError wrong) {
+                UnaryOperator<String> plain = line -> line.replaceFirst("^--set: ", "");
+                String message = plain.apply(String.valueOf(wrong.getMessage()));
+                throw wrong.hint().isPresent()
+                        ? wrong
+                        : new UsageError(
+                                message, wrong.details().stream().map(plain).toList());
+            }
         }
     }
 
