@@ -36,10 +36,7 @@ public final class ExpireText {
                 + Amounts.size(report.deletedBytes()) + (dryRun ? " would be deleted" : ""));
         report.left().forEach(why -> lines.add("  left          " + Printable.of(why)));
         report.problems().forEach(why -> lines.add("  DAMAGED       " + Printable.of(why)));
-        report.refused().stream().limit(SHOWN).forEach(what -> lines.add("  REFUSED       " + Printable.of(what)));
-        if (report.refusedCount() > SHOWN) {
-            lines.add("  REFUSED       " + (report.refusedCount() - SHOWN) + " more; --json lists them");
-        }
+        lines.addAll(refused(report.refused(), report.refusedCount()));
         return lines;
     }
 
@@ -119,6 +116,16 @@ public final class ExpireText {
         report.missing().forEach(what -> lines.add("  MISSING       " + Printable.of(what)));
         if (report.walTo() != null) {
             lines.add("  WAL           without a gap to " + report.walTo());
+        }
+        return lines;
+    }
+
+    /** Returns the lines about what the store has refused. */
+    static List<String> refused(List<String> named, long count) {
+        List<String> lines = new ArrayList<>();
+        named.stream().limit(SHOWN).forEach(what -> lines.add("  REFUSED       " + Printable.of(what)));
+        if (count > SHOWN) {
+            lines.add("  REFUSED       " + (count - SHOWN) + " more; --json lists them");
         }
         return lines;
     }

@@ -31,7 +31,6 @@ import picocli.CommandLine.Option;
                         + " delete; objects that the store refuses to delete are listed.",
         footer = {"tidemark repair --dry-run", "tidemark repair --older-than 2h --repository paris"})
 public final class RepairCommand implements Verb {
-    private static final int SHOWN = 20;
 
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
     List<String> chosen = List.of();
@@ -65,7 +64,8 @@ public final class RepairCommand implements Verb {
                 out.json(done);
             } else {
                 text(done.report()).forEach(out::println);
-                refused(done.locks().refused(), done.locks().refusedCount()).forEach(out::println);
+                ExpireText.refused(done.locks().refused(), done.locks().refusedCount())
+                        .forEach(out::println);
             }
         }
         return told(refused);
@@ -89,16 +89,7 @@ public final class RepairCommand implements Verb {
         lines.add("  objects       " + report.objects() + ", " + Amounts.size(report.bytes()));
         report.backups().forEach(label -> lines.add("  given up      backup " + label));
         report.kept().forEach(why -> lines.add("  left          " + Printable.of(why)));
-        lines.addAll(refused(report.refused(), report.refusedCount()));
-        return lines;
-    }
-
-    private static List<String> refused(List<String> named, long count) {
-        List<String> lines = new ArrayList<>();
-        named.stream().limit(SHOWN).forEach(what -> lines.add("  REFUSED       " + Printable.of(what)));
-        if (count > SHOWN) {
-            lines.add("  REFUSED       " + (count - SHOWN) + " more; --json lists them");
-        }
+        lines.addAll(ExpireText.refused(report.refused(), report.refusedCount()));
         return lines;
     }
 }

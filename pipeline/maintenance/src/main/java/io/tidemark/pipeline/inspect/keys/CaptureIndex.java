@@ -64,7 +64,10 @@ final class CaptureIndex {
                 object -> ObjectNames.parse(object.name()).ifPresent(name -> {
                     KeyAudit.requireBounded(listed.size());
                     versions.merge(
-                            name.original().objectName().value().replaceFirst("/tde-keys/", "/tde/"),
+                            name.original()
+                                    .objectName()
+                                    .value()
+                                    .replace(ObjectNames.captureKeysPrefix(system), ObjectNames.capturePrefix(system)),
                             IndexDocument.version(object),
                             (one, other) -> one + " " + other);
                     if (name instanceof CatalogName.Capture) {

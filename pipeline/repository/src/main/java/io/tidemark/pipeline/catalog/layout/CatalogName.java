@@ -224,7 +224,7 @@ public sealed interface CatalogName {
 
         @Override
         public ObjectName objectName() {
-            return ObjectName.of(system + "/tde/" + node + "/" + capture);
+            return ObjectName.of(ObjectNames.capturePrefix(system) + node + "/" + capture);
         }
 
         /** Returns the name of this capture's internal keys. That object need not exist. */
@@ -242,7 +242,7 @@ public sealed interface CatalogName {
 
         @Override
         public ObjectName objectName() {
-            return ObjectName.of(system + "/tde-keys/" + node + "/" + capture);
+            return ObjectName.of(ObjectNames.captureKeysPrefix(system) + node + "/" + capture);
         }
 
         /** Returns the name of the capture that these keys belong to. */
