@@ -12,14 +12,12 @@ import io.tidemark.pipeline.engine.Stores;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.local.LocalDirectoryStore;
-import io.tidemark.sinks.testing.RecordingStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,16 +29,34 @@ import reactor.core.publisher.Mono;
 /** Counts the requests of a nightly backup and of a plan, and how many of them wait for each other. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class RequestCountTest implements Stores {
-    private final AtomicInteger inARow = new AtomicInteger();
+    private static final boolean ENCRYPTED = System.getProperty("tidemark.pg_tde") != null;
+
+    /** Each line is one round trip, and the backup exists after the twelfth. The requests after a bar are made only for pg_tde. */
+    private static final String ROUNDS = """
+            GET tidemark.json, LIST keys/
+            GET keys/.*
+            LIST [0-9]+/, LIST .*history, LIST .*/backup/
+            GET .*/manifest, GET .*/manifest, LIST .*/hold/, LIST .*/tombstone/ | PUT .*/tde-keys/.*
+            LIST .*/backup/, LIST .*/damage/, HEAD .*/manifest | GET .*/tde-keys/.*
+            PUT .*/intent/00000001 | PUT .*/tde/.*
+            LIST .*/backup/, LIST .*/tombstone/.+ | GET .*/tde/.*
+            GET .*/pack/.*, GET .*/pack/.*
+            PUT .*/pack/.*
+            LIST .*/wal/.*/
+            GET .*/wal/.*, GET .*/wal/.*
+            PUT .*/manifest
+            PUT .*/intent/done, LIST keys/, LIST spare/, LIST. | GET .*/manifest
+            PUT spare/.*, GET .*/wal/.*, GET .*/backup/.*
+            DELETE spare/.*, GET .*/wal/.*
+            """;
+
     private final Cluster cluster;
     private PostgresServer server;
     private Path memory;
-    private RecordingStore store;
+    private RoundTrips store;
 
     RequestCountTest(TestEnvironment environment) {
-        cluster = System.getProperty("tidemark.pg_tde") == null
-                ? Cluster.of(environment)
-                : Cluster.encrypted(environment);
+        cluster = ENCRYPTED ? Cluster.encrypted(environment) : Cluster.of(environment);
     }
 
     @BeforeEach
@@ -50,17 +66,10 @@ final class RequestCountTest implements Stores {
         // The commands run in this process, whose user may not be that of the server.
         memory = directory;
         Files.copy(cluster.directory().resolve("box.key"), memory.resolve("box.key"));
-        store = new RecordingStore(
-                LocalDirectoryStore.open(
-                        cluster.repository("local").resolve("prod"),
-                        InProcessCommand.ENGINE.files(),
-                        InProcessCommand.ENGINE.random()),
-                Mono.defer(() -> {
-                    int depth = inARow.get() + 1;
-                    return Mono.delay(Duration.ofMillis(20))
-                            .doOnNext(end -> inARow.accumulateAndGet(depth, Math::max))
-                            .then();
-                }));
+        store = new RoundTrips(LocalDirectoryStore.open(
+                cluster.repository("local").resolve("prod"),
+                InProcessCommand.ENGINE.files(),
+                InProcessCommand.ENGINE.random()));
     }
 
     @AfterEach
@@ -69,8 +78,14 @@ final class RequestCountTest implements Stores {
     }
 
     @Test
-    void incrementalBackup_makesAtMostFortyRequests() {
+    void incrementalBackup_makesAtMostFortyRequests_andExistsAfterTwelveRoundTrips() throws SQLException {
         String parent = Cluster.label(cluster.backup(server));
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "CREATE TABLE changes_the_catalog (id int) USING heap");
+        }
+        ROUNDS.lines()
+                .map(line -> ENCRYPTED ? line : line.replaceFirst(" [|].*", ""))
+                .forEach(line -> store.expect(List.of(line.split(", | [|] "))));
 
         List<String> requests = requests("backup", "--checkpoint=fast");
 
@@ -78,8 +93,9 @@ final class RequestCountTest implements Stores {
                 .filteredOn(one -> one.matches("GET .*/pack/.*") && one.split("/", -1)[2].compareTo(parent) <= 0)
                 .as("downloads of the two earlier packs")
                 .hasSizeLessThanOrEqualTo(2);
-        // The backup lists the WAL until its last segment has arrived, which is once at best.
-        assertThat(requests).filteredOn(one -> !one.matches("LIST .*/wal/.*/")).hasSizeLessThanOrEqualTo(39);
+        assertThat(requests).hasSizeLessThanOrEqualTo(40);
+        assertThat(store.stillExpected()).isEmpty();
+        assertThat(store.late()).isEmpty();
     }
 
     @Test
@@ -115,9 +131,8 @@ final class RequestCountTest implements Stores {
                                                 "--set=cluster.prod.connection=" + cluster.connection(server)))
                                 .toArray(String[]::new))
                 .succeeded();
-        List<String> requests = store.taken();
-        System.out.println(words[0] + ": " + requests.size() + " requests, " + inARow + " in a row");
-        return requests;
+        System.out.println(words[0] + ": " + store.requests().size() + " requests");
+        return store.requests();
     }
 
     @Override

@@ -116,13 +116,12 @@ public final class DirectoryBackup {
         SystemIdentifier system = header.cluster().systemIdentifier();
         run.needFrom(WalSegmentName.of(
                 header.timeline(), header.redo(), header.cluster().segmentSize()));
-        awaitDone(histories(source, system, run.targets()));
-        awaitDone(parts.storeKeyFiles(source.keys(), system, node, run.targets()));
-        awaitDone(run.store(
+        awaitDone(run.begin(
                 BackedUpCluster.of(header),
-                pieces(run, source)
-                        .concatWith(
-                                Flux.defer(() -> check.configuration().pieces(shape(source), began, run.slots())))));
+                histories(source, system, run.targets()),
+                parts.storeKeyFiles(source.keys(), system, node, run.targets())));
+        awaitDone(run.store(pieces(run, source)
+                .concatWith(Flux.defer(() -> check.configuration().pieces(shape(source), began, run.slots())))));
         List<String> warnings = Stream.concat(
                         check.configuration().warnings().stream(), check.plan().warnings().stream())
                 .limit(BackupPlan.MAX_WARNINGS)

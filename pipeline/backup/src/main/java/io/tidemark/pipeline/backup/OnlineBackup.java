@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Together.together;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -31,6 +32,7 @@ import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
@@ -64,7 +66,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -75,7 +76,8 @@ import reactor.core.publisher.Mono;
  *
  * <ol>
  *   <li>Connect to the server, and decide whether Tidemark reads its files or the server sends them ({@link ReadingChoice}).
- *   <li>Check the server's timeline ({@link ServerTimeline}) and store pg_tde's key files ({@link OnlineKeys}).
+ *   <li>Check the server's timeline ({@link ServerTimeline}) and store pg_tde's key files ({@link OnlineKeys}), while {@link BackupRun#begin}
+ *       chooses the parent.
  *   <li>Read the data directory in pieces, from disk ({@link FilePieces}) or from the connection ({@link StreamedPieces}).
  *   <li>Compress the pieces, collect them in packs, and upload these ({@link BackupRun#store}).
  *   <li>Wait until the server has archived the WAL that was written during the backup ({@link WalArrival}).
@@ -218,7 +220,7 @@ public final class OnlineBackup {
      *     the error of a repository. A failed or cancelled backup has no manifest; {@code repair} removes its packs, unless the
      *     next backup continues with them. The server ends its side too
      */
-    public BackupResult run(Consumer<OnlineServer> admit) {
+    public BackupResult run(Function<OnlineServer, Mono<Void>> admit) {
         try {
             return attempt(admit);
         } catch (EarlierLost lost) {
@@ -227,15 +229,14 @@ public final class OnlineBackup {
         }
     }
 
-    private BackupResult attempt(Consumer<OnlineServer> admit) {
+    private BackupResult attempt(Function<OnlineServer, Mono<Void>> admit) {
         Instant began = parts.clock().instant();
         ServerSession session = await(server);
         try {
-            admit.accept(requireArchiving(session.server()));
-            Site found = site.apply(session.server());
+            Site found = site.apply(requireArchiving(session.server()));
             BackupResult.Reading way = reading(session, found);
             try (CurrentBackup backup = new CurrentBackup(session, found, way, configuration(session, found))) {
-                return backup.run.whileAnnounced(() -> backup.run(began));
+                return backup.run.whileAnnounced(() -> backup.run(began, admit.apply(session.server())));
             }
         } catch (IOException e) {
             throw Spill.failure(e);
@@ -311,19 +312,19 @@ public final class OnlineBackup {
                     keys.verification());
         }
 
-        BackupResult run(Instant began) {
+        BackupResult run(Instant began, Mono<Void> admitted) {
             // A primary writes a checkpoint for the backup, so no WAL before its present position is needed. A
             // standby uses its last checkpoint, which may be old.
             if (server.origin() == BackupOrigin.PRIMARY) {
                 run.needFrom(WalSegmentName.of(server.timeline(), server.position(), server.segmentSize()));
             }
             ServerTimeline timeline = new ServerTimeline(session, node, parts.settings(), parts.clock(), parts.cpu());
-            awaitDone(timeline.requireCurrent(run.targets(), online.timeline()));
-            awaitDone(timeline.putHistory(run.targets()));
-            awaitDone(keys.before(run.targets()));
-
+            Mono<Void> checks = together(admitted, timeline.requireCurrent(run.targets(), online.timeline()))
+                    .then(Mono.defer(() -> timeline.putHistory(run.targets())))
+                    .then(Mono.defer(keys::look));
             Instant startTime = await(session.now());
-            awaitDone(run.store(server.currentCluster(), allPieces(startTime)));
+            awaitDone(run.begin(server.currentCluster(), checks, keys.storeIn(run.targets())));
+            awaitDone(run.store(allPieces(startTime)));
             awaitDone(keys.after());
             awaitEach(keys.goneMaps(), map -> reading.torn().forget(map));
             OnlineFinalCheck check = check(startTime, await(session.now()));
@@ -372,18 +373,19 @@ public final class OnlineBackup {
             awaitOptional(arrival.await(targets.remaining(), span, session::archiver, run.keepIntent()))
                     .ifPresent(late -> late.forEach(target ->
                             targets.drop(target, new DeadlinePassed("the backup's WAL did not arrive in time"))));
-            requireOwnWal();
-            awaitDone(targets.require(new SoundRecords(header, span)::requireIn));
+            SoundRecords sound = new SoundRecords(header, span);
+            awaitDone(targets.require(
+                    target -> together(requireOwnWal(target), sound.requireIn(target, arrival.lastListed(target)))));
             judgeTornPages();
         }
 
         /**
-         * Checks that the WAL in the repositories was written by this server. That cannot be checked for a standby, which
+         * Checks that the WAL in a repository was written by this server. That cannot be checked for a standby, which
          * writes no record when a backup ends.
          */
-        private void requireOwnWal() {
+        private Mono<Void> requireOwnWal(BackupTarget target) {
             if (server.origin() == BackupOrigin.STANDBY) {
-                return;
+                return Mono.empty();
             }
             WalOwnership own = new WalOwnership(
                     server.system(),
@@ -391,7 +393,7 @@ public final class OnlineBackup {
                     reading.wal().last(),
                     reading.begun().start(),
                     reading.ended().stop());
-            awaitDone(run.targets().require(own::requireIn));
+            return own.requireIn(target);
         }
 
         /**

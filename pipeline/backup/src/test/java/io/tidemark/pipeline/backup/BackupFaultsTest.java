@@ -139,6 +139,15 @@ final class BackupFaultsTest {
     }
 
     @Test
+    void run_withAnOptionalRepositoryThatRefusesAllWrites_isStillIncremental() {
+        bench.shelf();
+        bench.shelf("paris", FaultyStore.of(new MemoryStore(), Fault.put().fails(DOWN)), Requirement.OPTIONAL);
+        BackupLabel first = bench.run().header().label();
+
+        assertThat(bench.run().header().parent()).isEqualTo(first);
+    }
+
+    @Test
     void run_withAnOptionalRepositoryThatFails_goesOnInTheOthersAndSaysSo() {
         Shelf required = bench.shelf();
         Shelf optional = bench.shelf(

@@ -18,7 +18,9 @@ import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.pipeline.backup.online.ServerManifest;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.catalog.expiry.RunningBackups;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -29,6 +31,7 @@ import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.ServerVerification;
@@ -40,6 +43,13 @@ import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.TdeFiles.Scope;
 import io.tidemark.pipeline.tde.TdeSource;
 import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ForwardingStore;
+import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.PutOutcome;
+import io.tidemark.sinks.testing.Fault;
+import io.tidemark.sinks.testing.FaultyStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,6 +80,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Backups of a running server that pg_tde encrypts, while relations and keys come and go. */
@@ -120,6 +131,63 @@ final class EncryptedServerTest {
         assertThat(file.checksums()).isEqualTo(PageChecksums.VERIFIED);
         assertThat(result.encryption().captures()).hasSize(1);
         assertThat(served.verification).isEqualTo(ServerVerification.OFF);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = BackupKind.class,
+            names = {"FULL", "INCREMENTAL"})
+    void run_thatIsRefusedAfterTheSearchForAParent_hasWrittenNothing(BackupKind kind) {
+        bench.wanted = kind;
+        List<String> before = shelf.names();
+
+        assertThatThrownBy(() -> bench.online(served)
+                        .run(server -> Mono.delay(Duration.ofMillis(500))
+                                .then(Mono.error(new IntegrityFailed("another system")))))
+                .hasMessage("another system");
+
+        assertThat(shelf.names()).isEqualTo(before);
+    }
+
+    @Test
+    void run_whoseKeyFilesAreRefused_storesNoPack_andLetsOtherBackupsBegin() {
+        bench.archiveWal(bench.shelf(
+                "far",
+                new ForwardingStore(new MemoryStore()) {
+                    @Override
+                    public Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body) {
+                        return name.value().contains("/tde/")
+                                ? announced().then(Mono.error(new AccessRefused("denied", null)))
+                                : super.putIfAbsent(name, body);
+                    }
+                },
+                Requirement.REQUIRED));
+
+        assertThatThrownBy(this::run).hasMessageContaining("denied");
+
+        assertThat(shelf.names()).noneMatch(name -> name.contains("/pack/") || name.endsWith("/manifest"));
+        assertThat(running().collectList().block()).isEmpty();
+    }
+
+    private Mono<?> announced() {
+        return running().next().repeatWhenEmpty(3000, looks -> looks.delayElements(Duration.ofMillis(10)));
+    }
+
+    private Flux<RunningBackups.SignOfLife> running() {
+        return RunningBackups.alive(shelf.objects(), shelf.system, BackupBench.NOW);
+    }
+
+    @Test
+    void run_withAnOptionalRepositoryThatRefusesAllWrites_isStillIncremental_andSaysSoOnce() {
+        served.position = ServedCluster.STOP;
+        BackupLabel first = run().header().label();
+        bench.shelf(
+                "far",
+                FaultyStore.of(new MemoryStore(), Fault.put().fails(new AccessRefused("denied", null))),
+                Requirement.OPTIONAL);
+
+        assertThat(run().header().parent()).isEqualTo(first);
+        assertThat(events).containsOnlyOnce(BackupEvent.REPOSITORY_DROPPED);
     }
 
     /** Page digests are made of decrypted pages, so they do not depend on the way of reading or on the key. */
@@ -534,7 +602,7 @@ final class EncryptedServerTest {
     }
 
     private BackupResult run() {
-        return bench.online(served).run(system -> {});
+        return bench.online(served).run(system -> Mono.empty());
     }
 
     private void repairRing() {

@@ -84,7 +84,7 @@ final class FilesOfServerTest {
     }
 
     private BackupResult run() {
-        return bench.online(served).run(system -> {});
+        return bench.online(served).run(system -> Mono.empty());
     }
 
     @Test

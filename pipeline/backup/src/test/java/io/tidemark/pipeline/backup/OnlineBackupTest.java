@@ -91,7 +91,7 @@ final class OnlineBackupTest {
     }
 
     private BackupResult run() {
-        return bench.online(served).run(system -> {});
+        return bench.online(served).run(system -> Mono.empty());
     }
 
     @ParameterizedTest
@@ -163,7 +163,7 @@ final class OnlineBackupTest {
     @Test
     void withoutItsWal_isNotPublishedAndSaysWhatTheArchiverSays() {
         assertThatThrownBy(() ->
-                        bench.online(served, advancing(Duration.ofSeconds(20))).run(system -> {}))
+                        bench.online(served, advancing(Duration.ofSeconds(20))).run(system -> Mono.empty()))
                 .isInstanceOf(DeadlinePassed.class)
                 .hasMessageContaining("000000010000000000000011 did not arrive in repository \"local\"")
                 .hasMessageContaining("archiving of 000000010000000000000011 fails");
@@ -175,7 +175,7 @@ final class OnlineBackupTest {
     void walThatIsStillEncryptedByPgTde_countsAsArrived() {
         bench.archiveWalAsFound(shelf);
 
-        assertThat(bench.online(served, advancing(Duration.ofSeconds(20))).run(system -> {}))
+        assertThat(bench.online(served, advancing(Duration.ofSeconds(20))).run(system -> Mono.empty()))
                 .isNotNull();
 
         assertThat(shelf.manifests()).hasSize(1);
@@ -191,7 +191,7 @@ final class OnlineBackupTest {
         };
 
         BackupResult result =
-                bench.online(served, advancing(Duration.ofSeconds(6))).run(system -> {});
+                bench.online(served, advancing(Duration.ofSeconds(6))).run(system -> Mono.empty());
 
         assertThat(asked).hasPositiveValue();
         assertThat(shelf.manifests()).hasSize(1);
@@ -204,7 +204,7 @@ final class OnlineBackupTest {
         bench.archiveWal(shelf);
 
         BackupResult result =
-                bench.online(served, advancing(Duration.ofSeconds(40))).run(system -> {});
+                bench.online(served, advancing(Duration.ofSeconds(40))).run(system -> Mono.empty());
 
         assertThat(result.repositories()).containsExactly("local");
         assertThat(result.dropped()).containsKey("far");
@@ -218,7 +218,7 @@ final class OnlineBackupTest {
         bench.archiveWal(far);
 
         BackupResult result =
-                bench.online(served, advancing(Duration.ofSeconds(1))).run(system -> {});
+                bench.online(served, advancing(Duration.ofSeconds(1))).run(system -> Mono.empty());
 
         assertThat(result.repositories()).containsExactly("local");
         assertThat(result.dropped().get("far")).asString().contains("reading is denied");
@@ -230,7 +230,7 @@ final class OnlineBackupTest {
         bench.archiveWal(bench.shelf("far", withUnreadableWal(), Requirement.REQUIRED));
 
         assertThatThrownBy(() ->
-                        bench.online(served, advancing(Duration.ofSeconds(1))).run(system -> {}))
+                        bench.online(served, advancing(Duration.ofSeconds(1))).run(system -> Mono.empty()))
                 .hasMessageContaining("reading is denied");
         assertThat(shelf.manifests()).isEmpty();
     }
@@ -318,7 +318,7 @@ final class OnlineBackupTest {
         served.timeline = TimelineId.of(2);
 
         assertThatThrownBy(() ->
-                        bench.online(served, advancing(Duration.ofSeconds(40))).run(system -> {}))
+                        bench.online(served, advancing(Duration.ofSeconds(40))).run(system -> Mono.empty()))
                 .isInstanceOf(DeadlinePassed.class);
         assertThat(shelf.names()).contains(Shelf.SYSTEM + "/wal/00000002.history");
     }
@@ -508,7 +508,7 @@ final class OnlineBackupTest {
         // packed.
         long most = 4 * bench.settings.packBytes() + (5L + bench.settings.chunksInFlight()) * (1 << 20);
 
-        StepVerifier.create(Await.sequential(() -> bench.online(served).run(system -> {})))
+        StepVerifier.create(Await.sequential(() -> bench.online(served).run(system -> Mono.empty())))
                 .thenAwait(Duration.ofSeconds(2))
                 .then(() -> assertThat(sent).hasPositiveValue())
                 .thenCancel()
@@ -531,7 +531,7 @@ final class OnlineBackupTest {
                 })
                 .concatWith(Flux.never());
 
-        StepVerifier.create(Await.sequential(() -> bench.online(served).run(system -> {})))
+        StepVerifier.create(Await.sequential(() -> bench.online(served).run(system -> Mono.empty())))
                 .then(() -> sentAll.asMono().block(PATIENCE))
                 .thenCancel()
                 .verify();

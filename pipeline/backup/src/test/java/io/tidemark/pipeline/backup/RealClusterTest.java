@@ -106,7 +106,7 @@ final class RealClusterTest {
     void onlineBackup_whileTheDefaultKeyIsRotated_decryptsEverything() {
         assertThat(bench.wal(shelf, START).block()).isNotNull();
 
-        BackupResult result = bench.online(new Streaming()).run(system -> {});
+        BackupResult result = bench.online(new Streaming()).run(system -> Mono.empty());
 
         assertThat(result.encryption().captures()).hasSize(2);
         assertThat(result.encryption().principals().get("5_keys").key()).isEqualTo("fxcluster-default-2");

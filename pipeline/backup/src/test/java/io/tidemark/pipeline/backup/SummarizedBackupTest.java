@@ -44,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -333,7 +334,7 @@ final class SummarizedBackupTest {
 
     private BackupResult run() {
         Clock clock = Clock.fixed(BackupBench.NOW.plus(Duration.ofHours(backups++)), ZoneOffset.UTC);
-        return bench.online(served, clock).run(system -> {});
+        return bench.online(served, clock).run(system -> Mono.empty());
     }
 
     private static BackupResult.Summaries summaries(BackupResult result) {

@@ -77,15 +77,25 @@ public final class KeysetAccess {
      * cluster, with {@link UsageError} if the root must be known and is not, and with a {@code StoreException}.
      */
     public Mono<OpenedKeyset> open(ObjectStore store, RepositoryMarker marker) {
+        return open(store, marker, Mono.empty());
+    }
+
+    /**
+     * @param listed the {@link #numbers} of a moment ago. Only a new listing says that a generation is missing, because {@code init} or a rotation
+     *     may have ended since
+     */
+    Mono<OpenedKeyset> open(ObjectStore store, RepositoryMarker marker, Mono<List<Integer>> listed) {
         if (identities.isEmpty()) {
             return Mono.error(() -> new UsageError(
                     "no key is configured that could decrypt the keyset of " + store.location(),
                     "name a key file with keys.provider.<name>.file, or the recovery key with keys.recovery-key"));
         }
         GenerationReader reader = reader(store, marker);
-        return Mono.zip(numbers(store), memory.recall(marker.cluster(), store.location()))
-                .flatMap(known ->
-                        new Search(store, reader, known.getT1(), known.getT2().highest()).run())
+        return memory.recall(marker.cluster(), store.location())
+                .flatMap(known -> listed.filter(
+                                numbers -> numbers.stream().anyMatch(number -> number >= known.highest()))
+                        .switchIfEmpty(numbers(store))
+                        .flatMap(numbers -> new Search(store, reader, numbers, known.highest()).run()))
                 .doOnNext(opened -> tell(store, opened))
                 .delayUntil(opened -> memory.remember(
                         marker.cluster(), store.location(), opened.generation().number()))

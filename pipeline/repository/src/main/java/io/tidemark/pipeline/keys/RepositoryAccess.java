@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** Opens repositories: first the marker, then the valid generation of the keyset. */
+/** Opens repositories: first the marker and the names in {@code keys/}, then the valid generation of the keyset. */
 public final class RepositoryAccess {
     private final KeysetAccess keys;
     private final Scheduler cpu;
@@ -64,7 +64,16 @@ public final class RepositoryAccess {
      * @param store begins at the cluster's root
      */
     public Mono<Repository> open(String name, Requirement requirement, ObjectStore store) {
-        return marker(store).flatMap(marker -> open(name, requirement, store, marker));
+        // The marker says better what is wrong with a place, so a failure of the listing waits for it.
+        return Mono.zip(marker(store), keys.numbers(store).materialize())
+                .flatMap(both -> keys.open(
+                                store, both.getT1(), Mono.just(both.getT2()).dematerialize())
+                        .map(keyset -> repository(
+                                name,
+                                requirement,
+                                store,
+                                both.getT1(),
+                                new RepositoryKeyring(keys, store, both.getT1(), keyset))));
     }
 
     /** Does the same for a repository that is being filled, and gets this marker when it is complete. */

@@ -300,6 +300,19 @@ class KeysetAccessTest {
     }
 
     @Test
+    void open_withAListingFromBeforeInitOrARotation_listsAgain() {
+        KeysetAccess access = cluster.access(RootExpectation.exactly(cluster.root()), new RememberedHere());
+        cluster.keyset = cluster.keyset.withNewPrimary();
+        cluster.store(2);
+
+        for (List<Integer> old : List.of(List.<Integer>of(), List.of(1))) {
+            try (OpenedKeyset opened = one(access.open(cluster.store, cluster.marker, Mono.just(old)))) {
+                assertThat(opened.generation().number()).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
     void openRemembered_nothingRotatedSince_opensWithoutAListing() {
         RememberedHere memory = new RememberedHere();
         KeysetAccess access = cluster.access(RootExpectation.exactly(cluster.root()), memory);

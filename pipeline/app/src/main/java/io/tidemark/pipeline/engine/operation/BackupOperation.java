@@ -1,6 +1,10 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Together.alongside;
+import static io.tidemark.pipeline.control.Together.together;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
@@ -58,6 +62,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -166,8 +171,8 @@ public final class BackupOperation {
     }
 
     public Finished run(OnlineBackup.Request request, Progress progress) {
-        return finished(alone(id ->
-                online(request, progress, id).run(server -> awaitDone(admitted(server.system(), server.postgres())))));
+        return finished(alone(
+                id -> online(request, progress, id).run(server -> admitted(server.system(), server.postgres()))));
     }
 
     /** Fails if a repository holds only objects of other clusters: two clusters must not share a directory there. */
@@ -301,19 +306,33 @@ public final class BackupOperation {
         return settings.in(BackupFormat.of(configuration.backup().format()));
     }
 
+    /** The backup exists. Its mark, the spares, the upkeep and the names for its report do not wait for each other. */
     private Finished finished(BackupResult result) {
-        markPublished(result);
-        List<Bookkeeping> books = stores.stream().map(RoomForWal::bookkeeping).toList();
         Optional.ofNullable(cluster.dataDirectory()).ifPresent(directory -> endGap(directory, result));
+        List<Bookkeeping> books = stores.stream().map(RoomForWal::bookkeeping).toList();
+        Mono<Void> spares = together(having(result, books)
+                        .map(one -> one.renewSpare(site, cluster))
+                        .toList())
+                .then();
+        Mono<BackupResult> described = result.withPlainTables().share();
+        return await(alongside(
+                together(markPublished(result), spares),
+                sequential(() -> maintain(result, books, described))
+                        .zipWith(described, (done, named) -> new Finished(named, done.expiry(), done.locks()))));
+    }
 
-        List<Expired> expiry = options.afterwards() == Afterwards.EXPIRE ? expire(result, books) : List.of();
+    private Finished maintain(BackupResult result, List<Bookkeeping> books, Mono<?> readBack) {
+        List<Expired> expiry = options.afterwards() == Afterwards.EXPIRE ? expire(result, books, readBack) : List.of();
         List<LockReport> locks = books.stream()
                 .map(one -> LockExtension.run(one.repository(), one::current, site.clock()))
                 .toList();
-        books.stream()
-                .filter(one -> result.repositories().contains(one.repository().name()))
-                .forEach(one -> one.finish(site, cluster));
+        having(result, books).forEach(one -> one.finish(site));
         return new Finished(result, expiry, locks);
+    }
+
+    private static Stream<Bookkeeping> having(BackupResult result, List<Bookkeeping> books) {
+        return books.stream()
+                .filter(one -> result.repositories().contains(one.repository().name()));
     }
 
     /** WAL that was given up is no longer a finding once every required repository has a later backup. */
@@ -331,8 +350,10 @@ public final class BackupOperation {
     /**
      * Applies the retention policy. Never fails, since the backup is already stored. After a damaged backup nothing is removed:
      * the one before may be the last good one.
+     *
+     * @param readBack reads a part of the new backup. An expiry waits for it, because it may find damage
      */
-    private List<Expired> expire(BackupResult result, List<Bookkeeping> books) {
+    private List<Expired> expire(BackupResult result, List<Bookkeeping> books, Mono<?> readBack) {
         ExpireOperation expire = new ExpireOperation(site, cluster);
         boolean sound =
                 result.footer().badBlocks() == 0 && result.encryption().faults().isEmpty();
@@ -341,6 +362,7 @@ public final class BackupOperation {
             Repository repository = one.repository();
             if (sound && (expire.isSet(repository.name()) || one.hasExpiredByLabel())) {
                 try {
+                    awaitDone(readBack);
                     expiry.add(new Expired(repository.name(), expire.run(one, null, RunMode.APPLY), null));
                 } catch (RuntimeException why) {
                     expiry.add(new Expired(repository.name(), null, why));
@@ -351,12 +373,12 @@ public final class BackupOperation {
     }
 
     /** Lets {@code verify} tell a lost manifest from an interrupted backup. The backup exists without the mark, so this may fail. */
-    private void markPublished(BackupResult result) {
+    private Mono<Void> markPublished(BackupResult result) {
         BackupLabel label = result.header().label();
         ObjectName name = new ProofName.Published(result.header().cluster().systemIdentifier(), label).objectName();
         byte[] line =
                 JsonLines.line(out -> out.name("format").value(1).name("label").value(label.value()));
-        awaitDone(Flux.fromIterable(opened)
+        return Flux.fromIterable(opened)
                 .filter(repository -> result.repositories().contains(repository.name()))
                 .transform(sideBySide(
                         repository -> SmallDocuments.put(
@@ -367,6 +389,7 @@ public final class BackupOperation {
                                         site.clock().instant())
                                 .timeout(MARK_PATIENCE, site.cpu())
                                 .onErrorComplete(),
-                        opened.size())));
+                        opened.size()))
+                .then();
     }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** Lists a repository once for the work that follows a backup: the expiry, the locks, and the update of the index. For one thread at a time. */
 final class Bookkeeping {
@@ -90,15 +91,27 @@ final class Bookkeeping {
         updateIndex(site, this::info, PATIENCE_OF_EXPIRY);
     }
 
-    /** Updates the index unless an expiry has done that, renews the spare of the keyset, and fills the reserve. */
-    void finish(Site site, ClusterSettings cluster) {
-        site.keysets(cluster)
-                .spares(repository.store())
-                .renew(repository, site.clock().instant());
+    /** Renews the spare of the keyset. That needs no listing of this class, so it may run beside the other methods. */
+    Mono<Void> renewSpare(Site site, ClusterSettings cluster) {
+        return sequential(() -> {
+            site.keysets(cluster)
+                    .spares(repository.store())
+                    .renew(repository, site.clock().instant());
+            return null;
+        });
+    }
+
+    /** Updates the index unless an expiry has done that, and fills the reserve. */
+    void finish(Site site) {
         if (!isChanged) {
             updateIndex(site, this::overview, INDEX_PATIENCE);
         }
-        new Reserve(repository).fill(site.random(), site.clock().instant());
+        new Reserve(forUpkeep()).fill(site.random(), site.clock().instant());
+    }
+
+    /** The listing of the overview counts only if no later one was made. */
+    private Repository forUpkeep() {
+        return info == null ? listedOnce : repository;
     }
 
     /** Adds new backups, WAL and captures to the index. If that fails or takes too long, the next run does it. */
@@ -115,9 +128,7 @@ final class Bookkeeping {
         for (int i = listed.systems().size() - 1; i >= 0; i--) {
             added += listed.systems().get(i).indexWal(MOST_INDEXED);
         }
-        listed.systems()
-                .forEach(system ->
-                        new KeyAudit().updateIndex(info == null ? listedOnce : repository, system.system(), now));
+        listed.systems().forEach(system -> new KeyAudit().updateIndex(forUpkeep(), system.system(), now));
         return added;
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -69,7 +70,8 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
     private ExpiryReport withUpkeep(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
         ExpiryReport report = run(books, named, mode);
         if (!mode.isDryRun()) {
-            books.finish(site, cluster);
+            awaitDone(books.renewSpare(site, cluster));
+            books.finish(site);
         }
         return report;
     }

@@ -19,11 +19,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The store of one backup, which reads manifests, small packs and pg_tde's key files several times, whole and in ranges. This downloads each of
+ * The store of one backup, which reads manifests, small packs, a history file and pg_tde's key files several times, whole and in ranges. This downloads each of
  * them once. They are never replaced, and stay encrypted here. Listings, which decide what exists, always go to the store.
  */
 final class SmallObjects extends ForwardingStore {
@@ -31,7 +32,7 @@ final class SmallObjects extends ForwardingStore {
     private static final int MOST_TOGETHER = 8 << 20;
     private static final int MOST_NAMES = 10_000;
 
-    /** The limit for an object that no listing has shown, so that its size is not known. */
+    /** The limit for an object that a put has found under its name, so that its size is not known. */
     private static final int MOST_UNLISTED = 512 << 10;
 
     /** The objects that may be kept, with the most bytes that each may have. Listings end with the newest ones. */
@@ -57,9 +58,22 @@ final class SmallObjects extends ForwardingStore {
     /** After a put, the object is read again, because its caller compares what the store has now. */
     @Override
     public Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body) {
-        return super.putIfAbsent(name, body).doFirst(() -> forget(name)).doOnNext(outcome -> {
-            if (is(name, CatalogName.Kind.MANIFEST, CatalogName.Kind.CAPTURE, CatalogName.Kind.CAPTURE_KEYS)) {
-                note(name, MOST_UNLISTED);
+        if (!is(
+                name,
+                CatalogName.Kind.MANIFEST,
+                CatalogName.Kind.PACK,
+                CatalogName.Kind.HISTORY,
+                CatalogName.Kind.CAPTURE,
+                CatalogName.Kind.CAPTURE_KEYS)) {
+            return super.putIfAbsent(name, body);
+        }
+        AtomicLong sent = new AtomicLong();
+        ObjectBody counted = ObjectBody.of(() ->
+                body.bytes().doFirst(() -> sent.set(0)).doOnNext(buffer -> sent.addAndGet(buffer.readableBytes())));
+        return super.putIfAbsent(name, counted).doFirst(() -> forget(name)).doOnNext(outcome -> {
+            long mostBytes = outcome == PutOutcome.CREATED ? sent.get() : MOST_UNLISTED;
+            if (mostBytes <= MOST_EACH) {
+                note(name, (int) mostBytes);
             }
         });
     }

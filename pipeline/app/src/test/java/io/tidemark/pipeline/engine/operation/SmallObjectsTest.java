@@ -38,7 +38,8 @@ final class SmallObjectsTest {
 
     @Test
     void objectThatTurnsOutToBeLarge_isReadFromTheStore() {
-        put(new byte[1 << 20]);
+        memory.plant(MANIFEST.value(), new byte[1 << 20]);
+        put(new byte[1]);
 
         assertThat(Buffers.bytes(store.get(MANIFEST)).block()).hasSize(1 << 20);
     }

@@ -104,13 +104,13 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
     }
 
     /**
-     * Reads the keys for the first time.
+     * Stores the keys of the first {@link #look}.
      *
      * @param set the repositories that get these keys and all later ones
      */
-    public Mono<Void> before(TargetSet set) {
+    public Mono<Void> storeIn(TargetSet set) {
         targets = set;
-        return look().then(Mono.defer(this::captured));
+        return Mono.defer(this::captured);
     }
 
     @Override

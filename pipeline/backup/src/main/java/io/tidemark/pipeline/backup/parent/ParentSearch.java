@@ -63,9 +63,11 @@ public final class ParentSearch {
      * backup is a full one.
      *
      * @param now interrupted backups of the last days before this time are continued
+     * @param historyStored completes when the repositories have the history file of the cluster's timeline
      */
-    public Mono<EarlierPages> search(Instant now) {
-        return sequential(new Inventory(first, origin.system())::keptBackups)
+    public Mono<EarlierPages> search(Instant now, Mono<Void> historyStored) {
+        return sequential(new Inventory(first, origin.system())::readKeptBackups)
+                .delayUntil(headers -> historyStored)
                 .flatMap(headers -> headers.isEmpty()
                         ? Mono.just(EarlierPages.none("there is no earlier backup"))
                         : history(origin.timeline()).flatMap(own -> best(headers, own)))
@@ -90,13 +92,7 @@ public final class ParentSearch {
     }
 
     /** Returns whether nobody has begun to remove these backups. Asked after the new backup's intent names them. */
-    public Mono<Boolean> isKept(EarlierPages pages) {
-        return Flux.fromIterable(repositories)
-                .transform(inTurn(repository -> isKept(repository, pages), 1))
-                .all(kept -> kept);
-    }
-
-    private Mono<Boolean> isKept(SealedObjects repository, EarlierPages pages) {
+    public Mono<Boolean> isKept(SealedObjects repository, EarlierPages pages) {
         BackupLabel parent = pages.parent();
         // A process that gives up an interrupted backup stores a manifest under its label first.
         return Flux.fromIterable(pages.interrupted())

@@ -3,8 +3,9 @@ package io.tidemark.pipeline.backup.parent;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Together.together;
 import static io.tidemark.sinks.SideBySide.sideBySide;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.DamageRecords;
@@ -26,15 +27,14 @@ import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.sinks.ObjectName;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -67,6 +67,9 @@ public final class ReusedPacks {
     /** The packs that cannot be trusted, each with the reason. */
     private final Map<Pack, String> distrusted = new LinkedHashMap<>();
 
+    private final Map<ObjectName, Damage> damaged = new ConcurrentHashMap<>();
+    private volatile List<Pack> dead = List.of();
+
     public ReusedPacks(SystemIdentifier system, EarlierPages earlier, IndexRoom room, EventLog events) {
         this.system = system;
         this.earlier = earlier;
@@ -74,15 +77,30 @@ public final class ReusedPacks {
         this.events = events;
     }
 
+    /** Reads what the repositories know about the packs. It reads no pack, so it need not wait until an intent protects them. */
+    public Mono<Void> recall(List<SealedObjects> repositories) {
+        if (earlier.highestPack() == 0 || repositories.isEmpty()) {
+            return Mono.empty();
+        }
+        return together(
+                together(repositories.stream().map(this::recallDamage).toList()).then(),
+                recallDead(repositories.get(0)));
+    }
+
     /**
-     * Tells the earlier pages what to avoid. Never fails because of what a repository holds or says.
+     * Tells the earlier pages what to avoid, after {@link #recall}. Never fails because of what a repository holds or says.
      *
      * @param alive subscribed after each pack, to say that the backup still runs
      */
     public void examine(List<SealedObjects> repositories, Instant now, Mono<Void> alive) {
+        if (earlier.highestPack() == 0) {
+            return;
+        }
         BackupLabel parent = earlier.parent();
-        repositories.forEach(this::recall);
-        List<Pack> dead = parent == null ? List.of() : mostlyDead(repositories.get(0), parent);
+        for (Pack pack : earlier.packs()) {
+            Optional.ofNullable(damaged.get(name(pack))).ifPresent(damage -> distrusted.put(pack, damage.why()));
+        }
+        repositories.forEach(this::examineKeyFiles);
         Set<Pack> avoided = new HashSet<>(dead);
         if (parent != null) {
             List<Pack> reused = earlier.packs().stream()
@@ -104,38 +122,46 @@ public final class ReusedPacks {
                         Event.of(NOT_TRUSTED).with("packs", distrusted.size()).with("why", why)));
     }
 
-    private void recall(SealedObjects repository) {
-        Map<ObjectName, Damage> known = new HashMap<>();
-        awaitOptional(new DamageRecords(repository, system).current().onErrorComplete(PackIndexes::isExpected))
-                .orElse(List.of())
-                .forEach(damage -> known.put(damage.name(), damage));
-        for (Pack pack : earlier.packs()) {
-            Optional.ofNullable(known.get(name(pack))).ifPresent(damage -> distrusted.put(pack, damage.why()));
-        }
-        // An unchanged encrypted file would keep referring to the key files of the earlier backup.
-        if (earlier.captures().stream()
-                .flatMap(capture -> Stream.of(
+    private Mono<Void> recallDamage(SealedObjects repository) {
+        return new DamageRecords(repository, system)
+                .current()
+                .onErrorComplete(PackIndexes::isExpected)
+                .doOnNext(all -> all.forEach(damage -> damaged.put(damage.name(), damage)))
+                .then();
+    }
+
+    /** An unchanged encrypted file would keep referring to the key files of the earlier backup. */
+    private void examineKeyFiles(SealedObjects repository) {
+        if (!await(Flux.fromIterable(earlier.captures())
+                .flatMapIterable(capture -> List.of(
                         ObjectNames.capture(system, capture.node(), capture.capture()),
                         ObjectNames.captureKeys(system, capture.node(), capture.capture())))
-                .anyMatch(name -> known.containsKey(name) || !isSound(repository, name))) {
+                .transform(sideBySideInOrder(
+                        (ObjectName name) -> damaged.containsKey(name) ? Mono.just(false) : isSound(repository, name),
+                        AT_ONCE,
+                        1))
+                .all(sound -> sound))) {
             earlier.files().forgetStamps();
         }
     }
 
     /** Key files are small, so each backup reads all that it may refer to. The unwrapped keys need not exist. */
-    private static boolean isSound(SealedObjects repository, ObjectName capture) {
-        return await(Buffers.drained(repository.content(capture))
+    private static Mono<Boolean> isSound(SealedObjects repository, ObjectName capture) {
+        return Buffers.drained(repository.content(capture))
                 .thenReturn(true)
                 .onErrorResume(
                         PackIndexes::isExpected,
                         why -> Mono.just(!Unreadable.isDamaged(why)
-                                && ObjectNames.parse(capture).orElse(null) instanceof CatalogName.CaptureKeys)));
+                                && ObjectNames.parse(capture).orElse(null) instanceof CatalogName.CaptureKeys));
     }
 
-    private List<Pack> mostlyDead(SealedObjects repository, BackupLabel parent) {
-        return awaitOptional(LiveBytes.of(repository, system, parent).onErrorComplete(PackIndexes::isExpected))
-                .map(live -> earlier.packs().stream().filter(live::isMostlyDead).toList())
-                .orElse(List.of());
+    private Mono<Void> recallDead(SealedObjects repository) {
+        return Mono.justOrEmpty(earlier.parent())
+                .flatMap(parent -> LiveBytes.of(repository, system, parent))
+                .onErrorComplete(PackIndexes::isExpected)
+                .doOnNext(live -> dead =
+                        earlier.packs().stream().filter(live::isMostlyDead).toList())
+                .then();
     }
 
     /** A pack that cannot be read is not damaged. But it has lost its turn, so nothing may build on it. */

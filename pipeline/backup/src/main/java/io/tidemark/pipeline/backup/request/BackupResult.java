@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * A finished backup.
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param badFiles files with bad blocks, at most {@link #MAX_BAD_FILES}; the footer counts all blocks
  * @param badFileCount how many files have bad blocks
  * @param encryption what became of files that pg_tde encrypts
+ * @param plainTables reads the user's unencrypted tables from the stored catalogs; may be empty
  * @param warnings entries that were not backed up, at most {@link BackupPlan#MAX_WARNINGS}
  * @param repositories names of the repositories that have the backup
  * @param dropped optional repositories that do not have it, with the reason
@@ -35,6 +37,7 @@ public record BackupResult(
         List<BadFile> badFiles,
         long badFileCount,
         TdeSummary encryption,
+        Mono<TdeSummary.Files> plainTables,
         List<String> warnings,
         List<String> repositories,
         Map<String, String> dropped,
@@ -90,5 +93,25 @@ public record BackupResult(
         warnings = List.copyOf(warnings);
         repositories = List.copyOf(repositories);
         dropped = Map.copyOf(dropped);
+    }
+
+    /** Emits the same, but with the unencrypted tables in place of all unencrypted relations, if they can be read. The repository must be open. */
+    public Mono<BackupResult> withPlainTables() {
+        return plainTables
+                .map(tables -> new BackupResult(
+                        header,
+                        whyFull,
+                        footer,
+                        storedBytes,
+                        badFiles,
+                        badFileCount,
+                        encryption.with(tables),
+                        Mono.empty(),
+                        warnings,
+                        repositories,
+                        dropped,
+                        took,
+                        reading))
+                .defaultIfEmpty(this);
     }
 }

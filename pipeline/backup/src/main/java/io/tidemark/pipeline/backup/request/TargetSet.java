@@ -173,7 +173,9 @@ public final class TargetSet {
 
     /** Leaves an optional repository out of this backup. */
     public void drop(BackupTarget target, Throwable error) {
-        dropped.put(target.name(), error);
+        if (dropped.putIfAbsent(target.name(), error) != null) {
+            return;
+        }
         events.report(Event.of(BackupEvent.REPOSITORY_DROPPED)
                 .with("repository", target.name())
                 .with("why", SystemWords.of(error)));

@@ -73,8 +73,8 @@ import reactor.core.publisher.Mono;
  * One backup while it is made: what becomes of the pieces of a cluster's files, wherever these were read.
  *
  * <ol>
- *   <li>{@link #store} chooses an earlier backup to build on, and says in every repository that this backup runs ({@link Intents}).
- *   <li>It finds out how each file is encrypted ({@link EncryptionDetector}), then checks and compresses its chunks, several at once ({@link ChunkWork}).
+ *   <li>{@link #begin} chooses an earlier backup to build on, and says in every repository that this backup runs ({@link Intents}).
+ *   <li>{@link #store} finds out how each file is encrypted ({@link EncryptionDetector}), then checks and compresses its chunks, several at once ({@link ChunkWork}).
  *   <li>It puts the chunks into packs ({@link Packing}), and uploads each pack to all repositories ({@link TargetSet}).
  *   <li>{@link #publish} compares the result with its source once more ({@link FinalCheck}) and uploads the manifest. Only now the backup exists.
  * </ol>
@@ -151,7 +151,7 @@ public final class BackupRun implements AutoCloseable {
     }
 
     /**
-     * Says which WAL the backup needs; called before {@link #store}.
+     * Says which WAL the backup needs; called before {@link #begin}.
      *
      * @param segment no restore of this backup reads WAL before it
      */
@@ -160,14 +160,26 @@ public final class BackupRun implements AutoCloseable {
     }
 
     /**
-     * Chooses the earlier backup that this one builds on, puts the intent, then all pieces as packs. Completes when every pack
+     * Chooses the earlier backup that this one builds on, and puts the intent. The caller's two steps run meanwhile.
+     *
+     * @param checks may refuse the backup, and stores the history of its timeline. The backup stores nothing else before that has succeeded
+     * @param keyFiles stores pg_tde's key files, after the checks
+     */
+    public Mono<Void> begin(BackedUpCluster origin, Mono<Void> checks, Mono<Void> keyFiles) {
+        return new ParentChoice(parts, targets, intents, origin)
+                .choose(label.time(), checks, keyFiles)
+                .doOnNext(this::buildOn)
+                .then();
+    }
+
+    /**
+     * Stores all pieces as packs. Completes when every pack
      * is durable; fails with {@code KeysFailed} where pg_tde's keys are not this cluster's.
      *
      * @param pieces in the order of reading, each file's chunks in a row; read as fast as packs are uploaded
      */
-    public Mono<Void> store(BackedUpCluster origin, Flux<? extends Piece> pieces) {
-        return chooseParent(origin)
-                .thenMany(packs(pieces))
+    public Mono<Void> store(Flux<? extends Piece> pieces) {
+        return packs(pieces)
                 .transform(sideBySide(this::upload, settings.uploads(), 1))
                 .transform(inTurn(stored -> {
                     packs.add(stored);
@@ -235,28 +247,25 @@ public final class BackupRun implements AutoCloseable {
                                 ObjectNames.manifest(system, label),
                                 made.body(parts.files()),
                                 BackupRun::requirePublished)
-                        .then(Mono.defer(() -> encryption(check, made.footer())))
-                        .map(encryption -> new BackupResult(
+                        .then(Mono.fromSupplier(() -> new BackupResult(
                                 check.header().on(earlier.parent()),
                                 earlier.whyFull(),
                                 made.footer(),
                                 storedBytes(),
                                 findings.badFiles(),
                                 findings.badFileCount(),
-                                encryption,
+                                findings.encryption(check.keys(), detector.plainWithKey()),
+                                plainTables(check, made.footer()),
                                 warnings,
                                 targets.stillIn(),
                                 targets.whyDropped(),
                                 Duration.between(began, parts.clock().instant()),
-                                reading)));
+                                reading))));
     }
 
-    private Mono<TdeSummary> encryption(FinalCheck check, Footer footer) {
-        SealedObjects stored = targets.remaining().get(0).objects();
-        return findings.encryption(
-                check.keys(),
-                detector.plainWithKey(),
-                PlainTables.of(stored, check.header(), footer.files(), check.keys(), parts.cpu()));
+    private Mono<TdeSummary.Files> plainTables(FinalCheck check, Footer footer) {
+        return PlainTables.of(
+                targets.remaining().get(0).objects(), check.header(), footer.files(), check.keys(), parts.cpu());
     }
 
     @Override
@@ -265,13 +274,6 @@ public final class BackupRun implements AutoCloseable {
         work.close();
         detector.close();
         spill.close();
-    }
-
-    private Mono<Void> chooseParent(BackedUpCluster origin) {
-        return new ParentChoice(parts, targets, intents, origin)
-                .choose(label.time())
-                .doOnNext(this::buildOn)
-                .then();
     }
 
     private void buildOn(EarlierPages found) {

@@ -14,7 +14,6 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import java.util.ArrayList;
 import java.util.List;
-import reactor.core.publisher.Mono;
 
 /**
  * Collects what a person has to know about the files of a finished backup: damaged pages, and what became of pg_tde's
@@ -55,12 +54,15 @@ final class EntryFindings {
      * Returns what became of pg_tde's encryption.
      *
      * @param plainWithKey files that are not encrypted although pg_tde has a key for them
-     * @param tables finds the user's unencrypted tables; may be empty
      */
-    Mono<TdeSummary> encryption(SeenKeys keys, List<String> plainWithKey, Mono<TdeSummary.Files> tables) {
-        return (keys.isEmpty() ? Mono.<TdeSummary.Files>empty() : tables)
-                .defaultIfEmpty(new TdeSummary.Files(plain, plainCount, TdeSummary.Counted.RELATIONS))
-                .map(found -> TdeSummary.of(keys).with(opened, asFound, asFoundCount, plainWithKey, found));
+    TdeSummary encryption(SeenKeys keys, List<String> plainWithKey) {
+        return TdeSummary.of(keys)
+                .with(
+                        opened,
+                        asFound,
+                        asFoundCount,
+                        plainWithKey,
+                        new TdeSummary.Files(plain, plainCount, TdeSummary.Counted.RELATIONS));
     }
 
     private void countEncryption(StoredFile file) {

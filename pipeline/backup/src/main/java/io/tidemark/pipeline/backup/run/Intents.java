@@ -92,11 +92,13 @@ final class Intents {
         this.race = race;
     }
 
-    /** Makes the next intent name the backups that this one refers to. That intent is due at once. */
-    void buildOn(EarlierPages earlier) {
-        parent = earlier.parent();
-        uses = earlier.interrupted();
-        renewal = Instant.MIN;
+    /** Stores an intent that names the backups that this one refers to. Only the next {@link #keep} shows whether another backup has begun too. */
+    Mono<Void> announce(EarlierPages earlier) {
+        return Mono.defer(() -> {
+            parent = earlier.parent();
+            uses = earlier.interrupted();
+            return store(clock.instant());
+        });
     }
 
     /**
@@ -108,17 +110,16 @@ final class Intents {
         first = segment;
     }
 
-    /** Stores an intent if there is none yet, or if the last one is old. */
+    /** Stores an intent if there is none yet, or if the last one is old. Fails if this backup has to give way to another. */
     Mono<Void> keep() {
         return Mono.defer(() -> {
             Instant now = clock.instant();
-            if (now.isBefore(renewal)) {
-                return race.requireFirst();
-            }
-            return (isFirst() ? race.requireNobody() : Mono.<Void>empty())
-                    .then(Mono.defer(() -> renewed(now)))
-                    .then(Mono.defer(race::requireFirst));
+            return now.isBefore(renewal) ? race.requireFirst() : store(now).then(race.requireFirst());
         });
+    }
+
+    private Mono<Void> store(Instant now) {
+        return (isFirst() ? race.requireNobody() : Mono.<Void>empty()).then(Mono.defer(() -> renewed(now)));
     }
 
     private synchronized boolean isFirst() {
@@ -154,6 +155,10 @@ final class Intents {
     }
 
     private synchronized Mono<Void> renewed(Instant now) {
+        if (withdrawn) {
+            // Another step has failed, and this one has not yet noticed that it is cancelled.
+            return Mono.empty();
+        }
         renewal = now.plus(RENEWAL);
         Intent next = next(last == null ? 1 : last.number() + 1, last == null ? now : last.started(), now);
         last = next;

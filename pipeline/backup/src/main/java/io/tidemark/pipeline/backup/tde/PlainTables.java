@@ -38,15 +38,16 @@ public final class PlainTables {
     }
 
     /**
-     * Emits the tables. Empty if the backup is too large for this, or if its catalogs cannot be read.
+     * Emits the tables. Empty if pg_tde has no keys, if the backup is too large for this, or if its catalogs cannot be read.
      *
      * @param files how many files the backup has
+     * @param keys may be closed: they only say which relations have one
      */
     public static Mono<TdeSummary.Files> of(
             SealedObjects objects, Header backup, long files, SeenKeys keys, Scheduler cpu) {
         SystemIdentifier system = backup.cluster().systemIdentifier();
         return Mono.just(backup)
-                .filter(any -> files <= MOST_FILES)
+                .filter(any -> !keys.isEmpty() && files <= MOST_FILES)
                 .flatMap(header -> new BackupNames(objects, system, header, cpu).read())
                 .filter(rows -> !rows.isEmpty())
                 .map(PlainTables::tables)

@@ -77,6 +77,10 @@ public record TdeSummary(
                 captures, nowOpened, nowAsFound, count, nowPlainWithKey, nowPlain, principals, closed, faults);
     }
 
+    public TdeSummary with(Files nowPlain) {
+        return with(opened, asFound, asFoundCount, plainWithKey, nowPlain);
+    }
+
     /** Returns what is known from the keys alone, before any file is read. */
     public static TdeSummary of(SeenKeys keys) {
         SortedMap<String, String> closed = new TreeMap<>();

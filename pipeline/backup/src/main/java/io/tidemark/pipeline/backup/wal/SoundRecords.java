@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.StoredObject;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -27,12 +28,16 @@ import reactor.core.publisher.Mono;
 public record SoundRecords(Header backup, WalArrival.Span span) {
     private static final int AT_ONCE = 16;
 
-    /** Fails with {@link IntegrityFailed} if there is such a record, and also if the last segment cannot be opened. It reads only metadata. */
-    public Mono<Void> requireIn(BackupTarget target) {
+    /**
+     * Fails with {@link IntegrityFailed} if there is such a record, and also if the last segment cannot be opened. It reads only metadata.
+     *
+     * @param listed objects whose length need not be asked for
+     */
+    public Mono<Void> requireIn(BackupTarget target, List<StoredObject> listed) {
         WalSegmentSize size = backup.cluster().segmentSize();
         SystemIdentifier system = backup.cluster().systemIdentifier();
         LogSpan all = new LogSpan(span.first(), span.last());
-        StoredSegments stored = new StoredSegments(target.objects(), system);
+        StoredSegments stored = new StoredSegments(target.objects(), system).knowing(listed);
         StoredSegments earlier =
                 all.count(size) <= AT_ONCE ? stored : new ArchivedLog(target.objects(), system, size).indexedSegments();
         return Flux.fromStream(() -> all.names(size, LogSpan.Order.OLDEST_FIRST))

@@ -15,13 +15,16 @@ import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.sinks.StoredObject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -44,6 +47,7 @@ public final class WalArrival {
     private final Clock clock;
     private final Scheduler timer;
     private final EventLog events;
+    private final Map<String, List<StoredObject>> listings = new ConcurrentHashMap<>();
 
     /**
      * A range of segments on one timeline.
@@ -104,6 +108,11 @@ public final class WalArrival {
                             Integer.MAX_VALUE,
                             looks -> looks.transform(inTurn(look -> Mono.delay(pause(look), timer), 1)));
         });
+    }
+
+    /** Returns the directory of WAL that was listed last in a repository. */
+    public List<StoredObject> lastListed(BackupTarget target) {
+        return listings.getOrDefault(target.name(), List.of());
     }
 
     private static Duration pause(long look) {
@@ -196,8 +205,11 @@ public final class WalArrival {
                     return Mono.empty();
                 }
                 return target.objects()
-                        .names(ObjectNames.runPrefix(system, from))
-                        .mapNotNull(name -> ObjectNames.parse(name)
+                        .list(ObjectNames.runPrefix(system, from))
+                        .collectList()
+                        .doOnNext(listed -> listings.put(target.name(), listed))
+                        .flatMapIterable(listed -> listed)
+                        .mapNotNull(object -> ObjectNames.parse(object.name())
                                 .map(CatalogName::original)
                                 .orElse(null))
                         .transform(inTurn(name -> whole(name, from), 1))

@@ -2,6 +2,8 @@ package io.tidemark.pipeline.catalog.holdings;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Together.together;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -368,6 +370,13 @@ public final class Inventory {
                         .thenComparing(Header::label)
                         .reversed())
                 .toList();
+    }
+
+    /** Returns {@link #keptBackups} sooner: it reads the marks while it reads the manifests. */
+    public List<Header> readKeptBackups() {
+        labels.get();
+        awaitDone(together(sequential(removals::get), sequential(this::heads)));
+        return keptBackups();
     }
 
     /** Returns the damage that the repository remembers, as far as it matters. */

@@ -1,14 +1,19 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Together.together;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +39,11 @@ public record RootInfo(String cluster, String repository, int generation, List<I
         return of(repository, Inventory::headsWithPacks);
     }
 
-    private static RootInfo of(Repository repository, Consumer<Inventory> readHeads) {
+    private static RootInfo of(Repository repository, Function<Inventory, BackupHeads> readHeads) {
         List<Inventory> systems = Inventory.all(repository);
         for (Inventory inventory : systems) {
-            readHeads.accept(inventory);
-            inventory.timelines();
+            // These two share no part of the inventory that is still to be read.
+            awaitDone(together(sequential(() -> readHeads.apply(inventory)), sequential(inventory::timelines)));
             inventory.backups();
             inventory.rivalWal();
         }

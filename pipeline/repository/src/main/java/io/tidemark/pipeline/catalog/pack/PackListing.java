@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.pack;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -26,6 +27,7 @@ public final class PackListing {
     private static final int MOST_TOLD = 20;
 
     private static final int MOST_LISTINGS = 32;
+    private static final int LISTINGS_AT_ONCE = 8;
 
     private PackListing() {}
 
@@ -73,7 +75,7 @@ public final class PackListing {
                             .map(label -> ObjectNames.packPrefix(system, label))
                             .toList();
             return Flux.fromIterable(prefixes)
-                    .transform(inTurn(listing, 1))
+                    .transform(sideBySide(listing, LISTINGS_AT_ONCE))
                     .doOnNext(object -> ObjectNames.parse(object.name())
                             .ifPresent(name -> faults.computeIfPresent(
                                     name.original().objectName().value(),

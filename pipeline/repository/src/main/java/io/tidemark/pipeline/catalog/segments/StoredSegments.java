@@ -10,11 +10,13 @@ import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.Resumption;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.Consumer;
@@ -81,6 +83,17 @@ public final class StoredSegments {
     /** Returns a reader whose {@link #find} takes a shortcut for segments that have their first content. */
     public StoredSegments with(Shortcut other) {
         return new StoredSegments(objects, system, names, streamedSize, other);
+    }
+
+    /** Returns a reader whose {@link #find} takes the length of an object from a listing. If that object cannot be read, it asks as usual. */
+    public StoredSegments knowing(List<StoredObject> listed) {
+        return with((segment, asking) -> Flux.fromIterable(listed)
+                .filter(object -> object.name().equals(objectOf(segment)))
+                .next()
+                .flatMap(objects.exactly()::facts)
+                .map(facts -> new SegmentForm(new CatalogName.Segment(system, segment), facts))
+                .onErrorComplete(Unreadable::isAboutOneObject)
+                .switchIfEmpty(asking));
     }
 
     public SystemIdentifier system() {
