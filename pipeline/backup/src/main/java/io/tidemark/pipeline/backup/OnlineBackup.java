@@ -322,8 +322,9 @@ public final class OnlineBackup {
             Mono<Void> checks = together(admitted, timeline.requireCurrent(run.targets(), online.timeline()))
                     .then(Mono.defer(() -> timeline.putHistory(run.targets())))
                     .then(Mono.defer(keys::look));
-            Instant startTime = await(session.now());
             awaitDone(run.begin(server.currentCluster(), checks, keys.storeIn(run.targets())));
+            // keys audit takes the key files that were stored before this time for those of the backup's start.
+            Instant startTime = await(session.now());
             awaitDone(run.store(allPieces(startTime)));
             awaitDone(keys.after());
             awaitEach(keys.goneMaps(), map -> reading.torn().forget(map));

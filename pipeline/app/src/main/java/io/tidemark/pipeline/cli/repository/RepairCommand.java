@@ -31,7 +31,6 @@ import picocli.CommandLine.Option;
                         + " delete; objects that the store refuses to delete are listed.",
         footer = {"tidemark repair --dry-run", "tidemark repair --older-than 2h --repository paris"})
 public final class RepairCommand implements Verb {
-
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
     List<String> chosen = List.of();
 
