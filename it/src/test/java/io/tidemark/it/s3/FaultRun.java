@@ -35,7 +35,8 @@ final class FaultRun {
     /** Number of the segment with the last checkpoint of the stopped data directory. */
     private static final int FIRST = 0x11;
 
-    private static final Pattern LABEL = Pattern.compile("[0-9]{8}T[0-9]{6}Z-[0-9a-f]{6}");
+    /** The field of the JSON report. A message before it may name an interrupted backup. */
+    private static final Pattern LABEL = Pattern.compile("\"label\":\"([0-9]{8}T[0-9]{6}Z-[0-9a-f]{6})");
 
     private final Path directory;
     private final BucketCommands commands;
@@ -146,7 +147,7 @@ final class FaultRun {
                             "--json"));
             Matcher label = LABEL.matcher(answer.said());
             assertThat(label.find()).as(answer.said()).isTrue();
-            labels.add(label.group());
+            labels.add(label.group(1));
         }
     }
 

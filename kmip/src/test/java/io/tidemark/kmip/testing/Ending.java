@@ -15,6 +15,10 @@ final class Ending {
 
     /** Closes the connection on its event loop without its handlers, so that TLS sends no goodbye. */
     static void byReset(Channel channel) {
+        if (!channel.isOpen()) {
+            // The client has been quicker.
+            return;
+        }
         channel.config().setOption(ChannelOption.SO_LINGER, 0);
         channel.unsafe().close(channel.voidPromise());
     }
