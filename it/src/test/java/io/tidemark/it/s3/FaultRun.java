@@ -36,7 +36,7 @@ final class FaultRun {
     private static final int FIRST = 0x11;
 
     /** The field of the JSON report. A message before it may name an interrupted backup. */
-    private static final Pattern LABEL = Pattern.compile("\"label\":\"([0-9]{8}T[0-9]{6}Z-[0-9a-f]{6})");
+    private static final Pattern LABEL = Pattern.compile("\"backup\":\"([0-9]{8}T[0-9]{6}Z-[0-9a-f]{6})");
 
     private final Path directory;
     private final BucketCommands commands;
