@@ -323,7 +323,7 @@ public final class OnlineBackup {
                     .then(Mono.defer(() -> timeline.putHistory(run.targets())))
                     .then(Mono.defer(keys::look));
             awaitDone(run.begin(server.currentCluster(), checks, keys.storeIn(run.targets())));
-            // keys audit takes the key files that were stored before this time for those of the backup's start.
+            // The key files must be stored before this time, because `keys audit` compares the two times.
             Instant startTime = await(session.now());
             awaitDone(run.store(allPieces(startTime)));
             awaitDone(keys.after());

@@ -64,7 +64,7 @@ public final class RepositoryAccess {
      * @param store begins at the cluster's root
      */
     public Mono<Repository> open(String name, Requirement requirement, ObjectStore store) {
-        // The marker says better what is wrong with a place, so a failure of the listing waits for it.
+        // If both requests fail, the user gets the error about tidemark.json, because it has the better hint.
         return Mono.zip(marker(store), keys.numbers(store).materialize())
                 .flatMap(both -> keys.open(
                                 store, both.getT1(), Mono.just(both.getT2()).dematerialize())

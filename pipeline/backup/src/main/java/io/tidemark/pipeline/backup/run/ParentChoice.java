@@ -66,7 +66,8 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
     }
 
     /**
-     * Puts an intent that names what was found, and only then asks whether that is kept. A process that removes backups first marks them
+     * Stores an intent that names the parent, and then checks that nobody has marked the parent for removal.
+     * A process that removes backups first marks them
      * and then looks for intents, so one of the two sees the other.
      */
     private Mono<Boolean> announced(ParentSearch search, EarlierPages found) {
