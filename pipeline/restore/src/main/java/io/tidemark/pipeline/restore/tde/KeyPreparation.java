@@ -5,10 +5,8 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
-import io.tidemark.crypto.tde.wal.WalEncryptionRange;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
@@ -300,14 +298,10 @@ public final class KeyPreparation {
             ReplayedWalEncryption posture,
             KeyRouting routing,
             List<String> remarks) {
-        InternalKey.Cipher cipher = posture.cipher();
-        InternalKey key = cipher == null ? null : InternalKey.random(cipher, sources.random());
-        WalRangeTable wal =
-                WalRangeTable.of(key == null ? List.of() : List.of(WalEncryptionRange.encrypted(replayed.from(), key)));
-        NewKeyFiles.Range range = key == null ? null : new NewKeyFiles.Range(replayed.from(), key);
+        WalRangeTable wal = NewWalKeys.of(posture.cipher(), replayed.from(), cluster.segmentSize(), sources.random());
         try {
             SortedMap<String, byte[]> files =
-                    NewKeyFiles.of(origin, toWrap, relations::of, wrapping, wrapping.more(replayed.later()), range);
+                    NewKeyFiles.of(origin, toWrap, relations::of, wrapping, wrapping.more(replayed.later()), wal);
             routing.omitted().forEach(database -> files.remove(TdeFiles.relationKeysName(database)));
             RestoredKeyRules rules = wrapping.rules(routing, replayed.later());
             if (!rules.fixed().isNone()) {

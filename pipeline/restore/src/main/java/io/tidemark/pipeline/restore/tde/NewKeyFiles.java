@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.RelFileLocator;
-import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -10,6 +9,8 @@ import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.crypto.tde.keys.RelationKeyFile.RelationKey;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.keys.WalKeyFile.Kind;
+import io.tidemark.crypto.tde.wal.WalEncryptionRange;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -17,16 +18,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the files of {@code pg_tde/} for a restored server. They are those of the last capture, with two changes. {@code
- * wal_keys} gets one new key or none. And the keys of relations that were dropped during the backup are added.
+ * wal_keys} gets only the ranges of {@link NewWalKeys}. And the keys of relations that were dropped during the backup are added.
  *
  * <p>If all keys are wrapped with another principal key, keys that cannot be had are left out, provided that the backup has no
  * file of their relation. Their key files still get a header with the principal key, because replay asks for it. Pure.
@@ -41,9 +42,6 @@ final class NewKeyFiles {
     private final SecureRandom random;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
     private final Set<KeyFileVersion> versions = new HashSet<>();
-
-    /** The only WAL key of a restored server, lent, and the position from which on it is used. */
-    record Range(WalLocation start, InternalKey key) {}
 
     private NewKeyFiles(
             OriginKeys origin,
@@ -62,7 +60,7 @@ final class NewKeyFiles {
      * @param relations the relations that must have a key, even if the last capture has none
      * @param keys returns the key that a relation has on the restored server, lent
      * @param more replace files of the origin, except for those that have keys of relations
-     * @param range the new WAL key; null if WAL stays plain until the server makes a key of its own
+     * @param wal the new WAL keys, lent; it has none if WAL stays plain until the server makes a key of its own
      * @return the content of each file by its name, given
      */
     static SortedMap<String, byte[]> of(
@@ -71,7 +69,7 @@ final class NewKeyFiles {
             Function<RelFileLocator, Optional<InternalKey>> keys,
             PrincipalWrapping wrapping,
             Map<String, byte[]> more,
-            @Nullable Range range) {
+            WalRangeTable wal) {
         SecureRandom random = wrapping.random();
         NewKeyFiles made = new NewKeyFiles(origin, keys, wrapping, random);
         TdeFiles last = origin.files();
@@ -82,7 +80,7 @@ final class NewKeyFiles {
         }
         made.files.putAll(more);
         origin.relationKeys().forEach((database, file) -> made.relationKeys(database, file, relations));
-        made.walKeys(range);
+        made.walKeys(wal);
         made.dropWrongMarker();
         return made.files;
     }
@@ -126,7 +124,7 @@ final class NewKeyFiles {
         return new RelationKey(relation.tablespace(), relation.relation(), key);
     }
 
-    private void walKeys(@Nullable Range range) {
+    private void walKeys(WalRangeTable wal) {
         PrincipalKeyHeader header = origin.files()
                 .walKeys()
                 .flatMap(WalKeyFile::header)
@@ -136,9 +134,9 @@ final class NewKeyFiles {
             return;
         }
         WalKeyFile made = WalKeyFile.of(header);
-        if (range != null) {
+        for (WalEncryptionRange range : wal.ranges()) {
             SecretBytes key = wrapping.key(TdeFiles.WAL_KEYS, PrincipalKeyHeader.Info.SERVER);
-            made = made.append(Kind.ENCRYPTED, range.start(), range.key(), key, random);
+            made = made.append(Kind.ENCRYPTED, range.start(), Objects.requireNonNull(range.key()), key, random);
         }
         versions.add(header.version());
         files.put(TdeFiles.WAL_KEYS, made.content());
