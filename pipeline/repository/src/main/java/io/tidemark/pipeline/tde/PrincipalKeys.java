@@ -142,13 +142,17 @@ public final class PrincipalKeys {
 
     /**
      * Returns the key that has signed a header, but finds it by its name alone, as pg_tde does. This fails if the provider has
-     * several keys of that name.
+     * several keys of that name, which Vault never has.
      *
      * @param files say where the key is
      * @return as {@link #fetch}
      */
     public Mono<FetchedKey> fetchByName(PrincipalKeyHeader header, TdeFiles files) {
-        return fetchUnverified(header.info(), files).map(key -> verified(header, key));
+        return Mono.defer(() -> files.provider(header.info())
+                        .filter(one -> one.options() instanceof ProviderFile.VaultOptions)
+                        .isPresent()
+                ? fetch(header, files)
+                : fetchUnverified(header.info(), files).map(key -> verified(header, key)));
     }
 
     /**
@@ -172,7 +176,7 @@ public final class PrincipalKeys {
 
     /**
      * Returns the key that has signed a header, from this provider. It is found by its name, as pg_tde does. The signature decides
-     * only where the provider does not tell the names of its keys, or in a key ring.
+     * only where the provider does not tell the names of its keys, in a key ring, and in Vault, where the path depends on the version of pg_tde.
      *
      * @return as {@link #fetch(PrincipalKeyHeader, TdeFiles)}
      */
@@ -180,6 +184,7 @@ public final class PrincipalKeys {
         KeyReference named = KeyReference.named(header.info().name());
         Mono<FetchedKey> proven = fetch(provider, named.withProof(new Signature(header)));
         return (provider.options() instanceof ProviderFile.FileOptions
+                                || provider.options() instanceof ProviderFile.VaultOptions
                         ? proven
                         : fetch(provider, named)
                                 .onErrorResume(

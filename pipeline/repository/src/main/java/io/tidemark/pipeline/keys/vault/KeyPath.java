@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import java.net.URLDecoder;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of a key in a request. pg_tde puts the name into the URL as the user typed it, so a slash separates folders. A name
- * is refused if a character has another meaning in a URL, or if the path would leave the store. Names also come from
+ * The path of a key in a request. A slash in the name separates folders, and characters with another meaning in a URL are escaped.
+ * A name is refused if the path would leave the store. Names also come from
  * generations of the keyset, which anybody with access to the repository can write.
  */
 final class KeyPath {
@@ -32,6 +34,19 @@ final class KeyPath {
         return "/v1/" + mount + "/" + encoded(reference.key());
     }
 
+    /**
+     * Returns the name under which pg_tde up to 2.2.1 has stored a key, if that is another one. These versions escape nothing, so the name ends
+     * at {@code ?} or {@code #}, and Vault decodes {@code %}.
+     */
+    static Optional<String> unescapedName(String name) {
+        try {
+            return Optional.of(URLDecoder.decode(name.split("[?#]", 2)[0].replace("+", "%2B"), UTF_8))
+                    .filter(other -> !other.equals(name));
+        } catch (IllegalArgumentException refusedByVaultToo) {
+            return Optional.empty();
+        }
+    }
+
     private static String encoded(@Nullable String name) {
         if (name == null) {
             throw refused("a key in Vault has a name, and none was given");
@@ -48,8 +63,8 @@ final class KeyPath {
         StringBuilder path = new StringBuilder();
         for (byte one : bytes) {
             int character = one & 0xff;
-            if (character < ' ' || character == 0x7f || "%?#\\".indexOf(character) >= 0) {
-                throw refused("a key's name in Vault has no control characters and none of % ? # \\");
+            if (character < ' ' || character == 0x7f) {
+                throw refused("a key's name in Vault has no control characters");
             }
             boolean plain =
                     character < 0x80 && (Character.isLetterOrDigit(character) || UNRESERVED.indexOf(character) >= 0);

@@ -82,8 +82,9 @@ final class VaultKeyCreation {
      * because Vault then demands the right {@code update}. Every token may ask for its own rights.
      */
     private boolean mayCreateOnly(KeyReference reference) {
-        // Of all characters that a path may have, only the quotation mark has a meaning in JSON.
-        String path = place.mount() + "/data/" + String.valueOf(reference.key()).replace("\"", "\\\"");
+        // Of all characters that a path may have, only the backslash and the quotation mark have a meaning in JSON.
+        String path = place.mount() + "/data/"
+                + String.valueOf(reference.key()).replace("\\", "\\\\").replace("\"", "\\\"");
         byte[] body = ("{\"paths\":[\"" + path + "\"]}").getBytes(StandardCharsets.UTF_8);
         return await(session.ask(
                         token -> VaultRequest.post(place, "/v1/sys/capabilities-self", token, body.clone()),

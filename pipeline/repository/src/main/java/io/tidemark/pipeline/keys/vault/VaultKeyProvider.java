@@ -84,7 +84,20 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
 
     @Override
     public Mono<FetchedKey> fetch(KeyReference reference) {
-        return found(reference).onErrorMap(KeysFailed.class, refusals::of);
+        return found(reference)
+                .onErrorResume(VaultKeyProvider::isNotSeen, missing -> underUnescapedName(reference, missing))
+                .onErrorMap(KeysFailed.class, refusals::of);
+    }
+
+    /** A key under that other name counts only if it proves to be the wanted one. */
+    private Mono<FetchedKey> underUnescapedName(KeyReference reference, Throwable missing) {
+        return Mono.justOrEmpty(reference.proof() == null ? null : reference.key())
+                .flatMap(key -> Mono.justOrEmpty(KeyPath.unescapedName(key)))
+                .flatMap(other -> fetchOnce(KeyReference.named(other)))
+                .filter(key -> reference.isProvenBy(key.bytes()))
+                .doOnDiscard(FetchedKey.class, FetchedKey::close)
+                .onErrorComplete(why -> why instanceof KeysFailed keys && !keys.isTransient())
+                .switchIfEmpty(Mono.error(missing));
     }
 
     private Mono<FetchedKey> found(KeyReference reference) {

@@ -19,6 +19,10 @@ class KeyPathTest {
         "clé, cl%C3%A9",
         "a:b@c+d, a:b@c+d",
         "..., ...",
+        "a?list=true, a%3Flist=true",
+        "a#b, a%23b",
+        "%2e%2e/a, %252e%252e/a",
+        "a\\b, a%5Cb",
         "a\"b<c>, a%22b%3Cc%3E"
     })
     void of_name_isThePathThatPgTdeReaches(String name, String path) {
@@ -38,10 +42,6 @@ class KeyPathTest {
                 "../sys/raw",
                 "a/../../b",
                 "a/.",
-                "a?list=true",
-                "a#b",
-                "a%2e",
-                "a\\b",
                 "a\r\nX-Vault-Token: b",
                 "a\u0000",
                 "a\u007f"

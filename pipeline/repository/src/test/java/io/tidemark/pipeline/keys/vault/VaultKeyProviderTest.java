@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.keys.vault.VaultBench.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.tidemark.crypto.KeyAccess;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetches and creates keys in Vault, in the form in which pg_tde stores them. */
 final class VaultKeyProviderTest extends KeyProviderContract {
@@ -80,6 +82,17 @@ final class VaultKeyProviderTest extends KeyProviderContract {
     @Override
     protected void refuse() {
         bench.vault.letIn("s.other");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tidemark-prod#2", "tidemark-prod?2", "tidemark%2Dprod"})
+    void fetch_nameThatAnOlderPgTdeDidNotEscape_findsOnlyAKeyThatProvesRight(String name) {
+        KeyReference named = KeyReference.named(name);
+        try (FetchedKey found = one(bench.provider().fetch(named.withProof(key -> true)))) {
+            assertThat(found.bytes().copy(KeyAccess.insecure())).isEqualTo(bench.key());
+        }
+        bench.failure(named.withProof(key -> false), Reason.ABSENT);
+        bench.failure(named, Reason.ABSENT);
     }
 
     @Test
