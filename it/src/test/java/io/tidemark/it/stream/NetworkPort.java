@@ -46,8 +46,8 @@ final class NetworkPort implements AutoCloseable {
         }
     }
 
-    private static void copy(Socket from, Socket to) {
-        try {
+    static void copy(Socket from, Socket to) {
+        try (to) {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException closed) {
             // One side has ended the connection.

@@ -4,17 +4,16 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
-import io.tidemark.pipeline.wal.SegmentCheck;
+import io.tidemark.pipeline.wal.StreamCheck;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,6 +42,7 @@ final class PieceWriter implements AutoCloseable {
     private final Receiver.Tools tools;
     private final Compress.Small small;
     private final TimelineId timeline;
+    private final StreamCheck check;
     private final List<Map.Entry<Lsn, ByteBuffer>> known;
 
     /** The WAL from {@link #group} to {@link #received}. */
@@ -67,7 +67,13 @@ final class PieceWriter implements AutoCloseable {
         this.group = start.stored();
         this.stored = start.stored();
         this.begun = start.stored();
-        this.received = start.from();
+        // Only a stream from the start of a segment can be checked completely. What is stored already is skipped.
+        this.received = start.segment().start(primary.size());
+        this.check = new StreamCheck(
+                start.segment(),
+                primary.history(),
+                primary.size(),
+                primary.system().value());
         this.small = tools.compress().forSmallFiles();
     }
 
@@ -91,6 +97,7 @@ final class PieceWriter implements AutoCloseable {
 
     /** Takes the next WAL, and begins to store what fills the memory or completes a segment. */
     void take(ByteBuffer wal) {
+        requireWal(wal);
         compare(wal);
         while (wal.hasRemaining()) {
             Lsn limit = received.isBefore(stored) ? stored : limit();
@@ -143,7 +150,6 @@ final class PieceWriter implements AutoCloseable {
         Lsn from = repeats ? group : begun;
         // An upload that was given up may go on reading, so it gets bytes that never change.
         byte[] piece = Arrays.copyOfRange(memory, (int) from.distanceFrom(group), (int) received.distanceFrom(group));
-        requireWal(from, ByteBuffer.wrap(piece));
         SealedBody body = body(piece);
         finishPiece();
         underWay = targets.begin(ObjectNames.streamPiece(primary.system(), timeline, from, received), body);
@@ -167,17 +173,16 @@ final class PieceWriter implements AutoCloseable {
         stored = begun;
     }
 
-    /** Checks the first page of each segment. A server that sent its WAL still encrypted would fill the repository with noise. */
-    private void requireWal(Lsn from, ByteBuffer piece) {
-        if (!from.equals(from.alignedDown(primary.size().bytes()))) {
-            return;
-        }
-        WalSegmentName segment = WalSegmentName.of(timeline, from, primary.size());
-        if (!SegmentCheck.mayBegin(
-                piece, segment, primary.size(), primary.system().value())) {
-            throw new IntegrityFailed("what " + primary.where() + " has sent for " + segment
-                    + " is not the beginning of that WAL segment");
-        }
+    /**
+     * After a restart, pg_tde 2.2.0 and 2.2.1 write the last page again under a new key. A walsender that reads the page at that moment decrypts it
+     * with the wrong key. So this fails like a lost connection, and the receiver asks again.
+     */
+    private void requireWal(ByteBuffer wal) {
+        check.fault(wal).ifPresent(fault -> {
+            throw new PostgresFailed(
+                    "the primary has sent invalid WAL, which is neither stored nor confirmed: " + fault,
+                    "this can happen once after a restart with pg_tde. If it lasts, the WAL is damaged: run SELECT pg_switch_wal(), and take a backup");
+        });
     }
 
     /** Compresses a piece once for all repositories. A commit may wait for a small piece, so that does not change the thread. */

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -25,16 +24,12 @@ record StartSearch(Primary primary, Targets targets) {
     private static final int MOST_STEPS_BACK = 64;
 
     /**
-     * Where a stream begins in a segment.
+     * What the repositories have of the segment with which a stream begins.
      *
      * @param stored every repository has the segment up to here
      * @param known the last piece of each repository, by its position. The server must send the same WAL again
      */
-    record Start(WalSegmentName segment, Lsn stored, List<Map.Entry<Lsn, ByteBuffer>> known) {
-        Lsn from() {
-            return known.stream().map(Map.Entry::getKey).reduce(stored, BinaryOperator.minBy(Lsn::compareTo));
-        }
-    }
+    record Start(WalSegmentName segment, Lsn stored, List<Map.Entry<Lsn, ByteBuffer>> known) {}
 
     /** Returns the start of the first segment that a repository lacks. */
     Lsn firstLacking(Lsn slot) {

@@ -13,7 +13,10 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.catalog.testing.FixedKeyring;
+import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectBody;
@@ -31,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
@@ -38,13 +43,14 @@ import reactor.core.scheduler.Schedulers;
 /** The next piece is prepared while one is stored, and still no repository gets them out of order. */
 @Tag("slow")
 final class PieceWriterTest {
-    private static final SystemIdentifier SYSTEM = new SystemIdentifier(7_000_000_000_000_000_001L);
+    private static final SystemIdentifier SYSTEM = new SystemIdentifier(MadeWal.SYSTEM);
     private static final String CLUSTER = "3f0c9a52-7b1e-4c55-9d0e-2b6f0a1c8e77";
     private static final WalSegmentSize SIZE = WalSegmentSize.DEFAULT;
     private static final TimelineId TIMELINE = TimelineId.of(1);
+    private static final int NOOP = 0x20;
+    private static final int PAGE = 8192;
     private static final int PIECE = StreamedSegments.MOST_PIECE_BYTES;
-    /** This is not the start of a segment, so that any bytes may follow. */
-    private static final Lsn START = new Lsn(SIZE.bytes() + 8192L);
+    private static final Lsn START = new Lsn(SIZE.bytes());
 
     private final SealingKeyset keyset = SealingKeyset.create();
     private final byte[] wal = new byte[PIECE + 100];
@@ -58,7 +64,11 @@ final class PieceWriterTest {
 
     @BeforeEach
     void open() {
-        new Random(1).nextBytes(wal);
+        MadeWal made = MadeWal.from(START, SIZE.bytes());
+        while (made.position().distanceFrom(START) < wal.length) {
+            made.record(RmgrId.XLOG.number(), NOOP, new byte[1000]);
+        }
+        System.arraycopy(made.bytes(), 0, wal, 0, wal.length);
         ObjectStore waiting = new ForwardingStore(slow) {
             @Override
             public Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body) {
@@ -127,6 +137,24 @@ final class PieceWriterTest {
         assertThat(writer.stored()).isEqualTo(START);
         assertThat(quick.names()).hasSize(1);
         assertThat(slow.names()).isEmpty();
+    }
+
+    /** The noise begins with a segment, a page, a record, or within a record. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40, PAGE, PAGE + 4096})
+    void walThatWasDecryptedWithAnotherKey_isNotStored_andCountsAsAnOutage(int from) {
+        answer.tryEmitEmpty().orThrow();
+        byte[] noise = new byte[2000];
+        new Random(from).nextBytes(noise);
+        writer.take(ByteBuffer.wrap(wal, 0, from));
+
+        assertThatThrownBy(() -> writer.take(ByteBuffer.wrap(noise)))
+                .isInstanceOfSatisfying(
+                        PostgresFailed.class,
+                        why -> assertThat(Receiver.isAnOutage(why)).isTrue());
+
+        writer.store();
+        assertThat(writer.stored()).isEqualTo(START.plus(from));
     }
 
     @Test

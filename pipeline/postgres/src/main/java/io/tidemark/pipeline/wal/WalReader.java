@@ -51,11 +51,12 @@ public final class WalReader {
             int mainDataLimit,
             Consumer<WalRecord> records,
             LongPredicate movedCatalogs) {
+        this(first, history, new RecordAssembler(history, mainDataLimit, SelectiveReading.of(records, movedCatalogs)));
+    }
+
+    WalReader(WalSegmentName first, TimelineHistory history, RecordTaker taker) {
         this.pages = new PageSequence(first, history);
-        this.records = new RecordSequence(
-                RecordSequence.Damage.ENDS_THE_LOG,
-                pages::segmentStartFrom,
-                new RecordAssembler(history, mainDataLimit, SelectiveReading.of(records, movedCatalogs)));
+        this.records = new RecordSequence(RecordSequence.Damage.ENDS_THE_LOG, pages::segmentStartFrom, taker);
     }
 
     /** Uses {@link #MAIN_DATA_BYTES} as the limit. */
