@@ -433,6 +433,19 @@ tests:
         exp_samples:
           - { labels: '{instance="fires"}', value: 1 }
 
+  - name: TidemarkWalUnencrypted
+    interval: 1m
+    input_series:
+      - series: 'tidemark_finding{instance="fires",cluster="c",name="wal-unencrypted"}'
+        values: 1x15
+      - series: 'tidemark_finding{instance="quiet",cluster="c",name="wal-unencrypted"}'
+        values: -1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkWalUnencrypted",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
   - name: TidemarkPromotionWaits
     interval: 1m
     input_series:

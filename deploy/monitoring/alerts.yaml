@@ -352,6 +352,18 @@ groups:
           action: >-
             Run `tidemark backup` as soon as archiving works.
 
+      - alert: TidemarkWalUnencrypted
+        expr: tidemark_finding{name="wal-unencrypted"} > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} writes unencrypted WAL"
+          description: >-
+            pg_tde should encrypt it, but new rows are plain text in pg_wal. Archiving continues.
+          action: >-
+            `tidemark check` names the cause and the repair.
+
       - alert: TidemarkPromotionWaits
         expr: tidemark_finding{name="promotion-waits"} > 0
         for: 1m
@@ -377,7 +389,7 @@ groups:
             Run `tidemark check`. If archiving works, lower archive_timeout or stream the WAL.
 
       - alert: TidemarkFinding
-        expr: tidemark_finding{name=~"rto-missed|sheet-old|bad-blocks|repository-full|old-wal-missing|wal-old|wal-still-encrypted|wal-stored-twice|conflicting-wal|timeline-unreachable"} > 0
+        expr: tidemark_finding{name=~"rto-missed|sheet-old|bad-blocks|repository-full|old-wal-missing|wal-old|wal-still-encrypted|wal-key-stuck|upgrade-unencrypted|wal-stored-twice|conflicting-wal|timeline-unreachable"} > 0
         for: 10m
         labels:
           severity: warning

@@ -114,6 +114,14 @@ final class FindingsTest {
             }
             case PG_WAL_UNREADABLE -> ScratchDirectory.delete(status(""));
             case KEY_UNAVAILABLE -> cluster.loseKeyRing();
+            case WAL_UNENCRYPTED -> cluster.withWalRangesOn(2);
+            case WAL_KEY_STUCK -> cluster.withWalRangesOn(1, 2);
+            case UPGRADE_UNENCRYPTED -> {
+                cluster.withWalRangesOn(2);
+                Files.write(
+                        cluster.data.resolve("pg_wal/" + name('D').withTimeline(TimelineId.of(2))),
+                        new byte[RecordedCluster.SIZE.bytes()]);
+            }
             case RPO_MISSED -> {
                 Files.delete(stored('B', ""));
                 Files.delete(stored('C', ""));

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.tidemark.crypto.SecretBytes;
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
@@ -30,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -46,7 +51,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 final class RecordedCluster {
     static final WalSegmentSize SIZE = WalSegmentSize.MIN;
 
-    private static final Map<String, byte[]> FILES = unpacked("story", "tenants");
+    private static final Map<String, byte[]> FILES = unpacked("story", "tenants", "upgrade");
 
     final Path directory;
     final Path data;
@@ -187,6 +192,32 @@ final class RecordedCluster {
             cipher.decrypt(new WalLocation(name.timeline(), name.start(SIZE)), ByteBuffer.wrap(wal));
         }
         return wal;
+    }
+
+    /** Replaces the WAL keys by one for each of these timelines. */
+    void withWalRangesOn(int... timelines) throws IOException {
+        withWalRanges(
+                "keyring.per",
+                IntStream.of(timelines)
+                        .mapToObj(timeline -> new WalLocation(TimelineId.of(timeline), new Lsn(SIZE.bytes())))
+                        .toList());
+    }
+
+    /** Replaces the WAL keys by new ones that begin at these places. */
+    void withWalRanges(String ring, List<WalLocation> starts) throws IOException {
+        Path path = data.resolve("pg_tde/wal_keys");
+        PrincipalKeyHeader header = WalKeyFile.read(ByteBuffer.wrap(Files.readAllBytes(path)))
+                .header()
+                .orElseThrow();
+        WalKeyFile keys = WalKeyFile.of(header);
+        SecureRandom random = new SecureRandom();
+        for (WalLocation start : starts) {
+            try (SecretBytes principal = principalKey(file(ring), header);
+                    InternalKey key = InternalKey.random(InternalKey.Cipher.AES_128, random)) {
+                keys = keys.append(WalKeyFile.Kind.ENCRYPTED, start, key, principal, random);
+            }
+        }
+        write(path, keys.content());
     }
 
     static SecretBytes principalKey(byte[] ring, PrincipalKeyHeader header) {

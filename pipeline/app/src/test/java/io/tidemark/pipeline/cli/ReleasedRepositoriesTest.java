@@ -84,7 +84,11 @@ final class ReleasedRepositoriesTest {
             fields.asMap().forEach((name, value) -> {
                 JsonElement found = present.get(name);
                 if (!VOLATILE.contains(name) || found == null || !kind(value).equals(kind(found))) {
-                    compare(where + "." + name, value, found, differences);
+                    compare(
+                            where + "." + name,
+                            value,
+                            name.equals("findings") ? withoutNewKinds(value, found) : found,
+                            differences);
                 }
             });
         } else if (recorded instanceof JsonArray items
@@ -97,6 +101,21 @@ final class ReleasedRepositoriesTest {
                 && !(isSentence(recorded) && now != null && kind(now).equals("text"))) {
             differences.add(where + ": recorded " + recorded + ", now " + (now == null ? "missing" : now));
         }
+    }
+
+    /** A new kind of finding is an addition, as long as it has no complaint about these repositories. */
+    private static @Nullable JsonElement withoutNewKinds(JsonElement recorded, @Nullable JsonElement now) {
+        if (!(now instanceof JsonArray findings)) {
+            return now;
+        }
+        JsonArray known = findings.deepCopy();
+        known.asList()
+                .removeIf(one -> one instanceof JsonObject finding
+                        && finding.has("name")
+                        && !recorded.toString().contains("\"name\":" + finding.get("name"))
+                        && Set.of("ok", "skipped")
+                                .contains(finding.get("status").getAsString()));
+        return known;
     }
 
     private static boolean isSentence(JsonElement value) {

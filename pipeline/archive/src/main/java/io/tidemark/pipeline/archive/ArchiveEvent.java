@@ -119,6 +119,15 @@ final class ArchiveEvent {
             Severity.WARN,
             "this old leader has a checkpoint after the fork: it starts without the new timeline, so that Patroni can rebuild it");
 
+    static final EventKind OFFERED_PLAIN = new EventKind(
+            "TM-ARC-025",
+            Severity.ERROR,
+            "this server should encrypt its WAL, but the segment is UNENCRYPTED in pg_wal. Archiving continues; run `tidemark check`");
+    static final EventKind UNKNOWN_TDE_RECORD = new EventKind(
+            "TM-ARC-026",
+            Severity.WARN,
+            "pg_tde has written a WAL record that this version of Tidemark does not know: it is archived as it is");
+
     private ArchiveEvent() {}
 
     /** Returns an event about a doubt. */

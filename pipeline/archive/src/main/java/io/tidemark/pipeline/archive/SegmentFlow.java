@@ -111,6 +111,13 @@ final class SegmentFlow {
                 .forEach(lsn -> events.report(Event.of(ArchiveEvent.DAMAGED_RECORD)
                         .with("file", segment.name())
                         .with("lsn", lsn)));
+        if (!found.tdeRecords().isEmpty()) {
+            KeyChanges.of(found)
+                    .firstUnknown()
+                    .ifPresent(lsn -> events.report(Event.of(ArchiveEvent.UNKNOWN_TDE_RECORD)
+                            .with("file", segment.name())
+                            .with("lsn", lsn)));
+        }
         if (found.isOfNewerServer()) {
             Lsn unread = found.unreadFrom();
             events.report(Event.of(ArchiveEvent.NEWER_SERVER)

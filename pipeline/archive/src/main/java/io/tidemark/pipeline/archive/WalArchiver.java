@@ -228,7 +228,9 @@ public final class WalArchiver {
                         keys -> rememberOutage(keys)
                                 .then(preparation.isUnfinished(file, keys))
                                 .filter(unfinished -> !unfinished)
-                                .flatMap(finished -> keysToStoreWith(file, keys))
+                                .flatMap(finished -> preparation
+                                        .unexpectedlyPlain(file, keys)
+                                        .switchIfEmpty(Mono.defer(() -> keysToStoreWith(file, keys))))
                                 .subscribeOn(files)
                                 .flatMap(judged -> Mono.fromCallable(() -> prepare(file, judged, turn))
                                         .subscribeOn(files)

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.postgres.WalProtection;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.stage.WalCipherStage;
@@ -20,6 +21,7 @@ import io.tidemark.pipeline.tde.Captures;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
+import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -120,6 +122,35 @@ final class WalPreparation {
                             history,
                             Flux.defer(() -> found(file, keys)).transform(decryption(segment, history, keys)));
                 });
+    }
+
+    /**
+     * Reports a plain segment of a server that should have encrypted it, and emits the keys with which it is stored nevertheless. Empty for all other
+     * files, also for WAL from before encryption was switched on.
+     */
+    Mono<SegmentKeys> unexpectedlyPlain(OfferedFile file, SegmentKeys keys) {
+        if (!keys.files().hasKeys() || keys.doubt() != null) {
+            return Mono.empty();
+        }
+        SegmentKeys plain = SegmentKeys.plain(keys.files(), null);
+        return Mono.fromCallable(() -> keys.state() == WalState.PLAIN
+                        ? WalProtection.of(origin.directory()) == WalProtection.PLAIN_BEFORE_RANGES
+                        : WalProtection.contradicts(
+                                WalRangeTable.locked(keys.files().walKeys().orElseThrow()),
+                                file.path(),
+                                file.name().segment().orElseThrow(),
+                                origin.segmentSize(),
+                                origin.system().value()))
+                .subscribeOn(files)
+                // The push reads the file next, and then says why it cannot.
+                .onErrorComplete(IOException.class)
+                .filter(isPlain -> isPlain)
+                .filterWhen(any -> keys.state() == WalState.PLAIN
+                        ? Mono.just(true)
+                        : fault(file, plain).hasElement().map(isFaulty -> !isFaulty))
+                .doOnNext(any ->
+                        events.report(Event.of(ArchiveEvent.OFFERED_PLAIN).with("file", file.name())))
+                .map(any -> plain);
     }
 
     /**

@@ -16,6 +16,9 @@ public enum Concern {
     SLOT_FILLS_WAL("slots", Seen.BY_ALL, "a replication slot can fill pg_wal", "check"),
     RECEIVER_STOPPED("slots", Seen.BY_ASKING, "WAL is not streamed", "check"),
     KEY_UNAVAILABLE("keys", Seen.BY_ASKING, "a key cannot be fetched", "check"),
+    WAL_UNENCRYPTED("pg_tde", Seen.BY_ALL, "the server should encrypt its WAL, but writes plain text", "check"),
+    WAL_KEY_STUCK("pg_tde", Seen.BY_ALL, "pg_tde cannot begin a new WAL key", "check"),
+    UPGRADE_UNENCRYPTED("pg_tde", Seen.BY_ALL, "WAL would be plain text after a major upgrade", "check"),
     CERTIFICATE_EXPIRES("certificates", Seen.BY_ASKING, "a certificate expires soon", "check"),
     JOB_FAILED("jobs", Seen.BY_SERVICE, "a scheduled job has failed", "daemon status"),
     RPO_MISSED("objectives", Seen.BY_ALL, "a commit is older than the RPO, and no required repository has it", "check"),
@@ -88,6 +91,8 @@ public enum Concern {
     /** Whether {@code check.silence} takes its name. */
     public boolean canBeSilenced() {
         return Set.of(
+                        WAL_KEY_STUCK,
+                        UPGRADE_UNENCRYPTED,
                         RPO_MISSED,
                         RTO_MISSED,
                         BAD_BLOCKS,

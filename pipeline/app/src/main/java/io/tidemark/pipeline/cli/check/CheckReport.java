@@ -3,7 +3,6 @@ package io.tidemark.pipeline.cli.check;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
@@ -42,12 +41,12 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
     /** Returns the finding, and its hint on a line of its own. */
     static List<String> lines(Finding finding, boolean coloured) {
         List<String> lines = new ArrayList<>();
-        Advice advice = finding.advice();
-        String verdict = String.format(Locale.ROOT, "%-7s", advice == null ? finding.verdict() : "ADVICE");
-        lines.add((coloured ? (advice == null ? colour(finding.verdict()) : CYAN) + verdict + "\033[0m" : verdict)
+        boolean isAdvice = finding.advice() != null && !finding.needsAPerson();
+        String verdict = String.format(Locale.ROOT, "%-7s", isAdvice ? "ADVICE" : finding.verdict());
+        lines.add((coloured ? (isAdvice ? CYAN : colour(finding.verdict())) + verdict + "\033[0m" : verdict)
                 + String.format(Locale.ROOT, "  %-" + PROBE_WIDTH + "s ", finding.probe())
                 + Printable.of(finding.text())
-                + (advice != null || finding.concern() != null && finding.verdict() != Verdict.OK
+                + (finding.advice() != null || finding.concern() != null && finding.verdict() != Verdict.OK
                         ? " [" + finding.name() + "]"
                         : ""));
         if (finding.hint() != null) {

@@ -22,6 +22,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.LockProbe;
 import io.tidemark.pipeline.check.recovery.OldKeysProbe;
+import io.tidemark.pipeline.check.recovery.TdeFormatProbe;
 import io.tidemark.pipeline.check.replication.PromotionProbe;
 import io.tidemark.pipeline.check.replication.SlotProbe;
 import io.tidemark.pipeline.check.replication.StandbyProbe;
@@ -256,6 +257,9 @@ public final class CheckOperation {
             Path directory = cluster.dataDirectory();
             if (directory != null && cluster.tde().state() != TdeSettings.State.OFF) {
                 run.add("old keys", new OldKeysProbe(repository, directory, site.principalKeys(cluster, directory)));
+                if (repository.equals(repositories.get(0))) {
+                    run.add(TdeProbe.NAME, new TdeFormatProbe(repository, directory));
+                }
             }
             run.add("absence", new AbsenceProbe(system, repository));
             run.add("failover", new FailoverProbe(repository, site.clock()));

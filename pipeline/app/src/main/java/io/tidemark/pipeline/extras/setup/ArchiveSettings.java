@@ -82,11 +82,7 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
 
     /** Returns the server in a few words. */
     public String described() {
-        String encryption = running.get("pg_tde.wal_encrypt");
-        return "PostgreSQL " + version
-                + (encryption == null
-                        ? ""
-                        : encryption.equals("on") ? " with pg_tde and encrypted WAL" : " with pg_tde");
+        return "PostgreSQL " + version + (hasPgTde() ? " with pg_tde" : "");
     }
 
     public boolean hasPgTde() {

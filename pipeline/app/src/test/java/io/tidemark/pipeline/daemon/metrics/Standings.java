@@ -12,6 +12,7 @@ import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.postgres.WalProtection;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -65,7 +66,8 @@ final class Standings {
                 ArchiverProcess.RUNS,
                 Map.of("tidemark", 32L << 20),
                 null,
-                null);
+                null,
+                WalProtection.NOT_WANTED);
         Standing.Cluster cluster = new Standing.Cluster(
                 new ClusterSettings("main", null, null, null, null),
                 new Standing.Wal(directory, null, 160 << 20, 1048576.0),

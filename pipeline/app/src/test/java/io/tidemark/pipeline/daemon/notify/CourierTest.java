@@ -16,6 +16,7 @@ import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.postgres.WalProtection;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -140,7 +141,8 @@ final class CourierTest {
                 ArchiverProcess.RUNS,
                 Map.of(),
                 null,
-                null);
+                null,
+                WalProtection.NOT_WANTED);
         return new Standing(
                 now,
                 now,

@@ -130,6 +130,7 @@ public final class Health {
                             : Concern.PROMOTION_WAITS.sentence(),
                     "its log says why. Restart it before you promote another server, or finish with `tidemark promote`");
         }
+        new EncryptionHealth(found).judge(directory.protection());
         found.otherwise(Verdict.OK, Concern.SLOT_FILLS_WAL, Concern.WAL_GIVEN_UP, Concern.PROMOTION_WAITS);
     }
 

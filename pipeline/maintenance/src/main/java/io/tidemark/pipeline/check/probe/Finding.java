@@ -26,7 +26,7 @@ import reactor.core.Exceptions;
  * @param kind of a {@link Verdict#FAIL} that the probe decided itself; otherwise null
  * @param failure of a {@link Verdict#FAIL} that was an error; otherwise null
  * @param figures the numbers in the text, for programs; their names are those of {@code daemon status --json}
- * @param advice its kind if the finding is advice, whose verdict is {@link Verdict#OK}; otherwise null
+ * @param advice its kind if the finding is advice, whose verdict is {@link Verdict#OK}, or a warning that is silenced like advice; otherwise null
  * @param concern null for the probes that only {@code check} has
  * @param subject the repository, job or certificate that the concern is about; empty for the cluster itself
  */
@@ -79,6 +79,11 @@ public record Finding(
 
     public static Finding warning(String probe, String text, String hint) {
         return new Finding(Verdict.WARN, probe, text, hint, null, null);
+    }
+
+    /** Returns a warning that {@code check.silence} knows by this name. */
+    public static Finding warning(Advice name, String probe, String text, String hint) {
+        return new Finding(Verdict.WARN, probe, text, hint, null, null, Map.of(), name, null, "");
     }
 
     public static Finding failed(String probe, FailureKind kind, String text, String hint) {

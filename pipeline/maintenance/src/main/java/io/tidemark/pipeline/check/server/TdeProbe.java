@@ -117,8 +117,10 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                     "restart the server");
         }
         return "on".equals(state.setting("pg_tde.wal_encrypt").orElse(""))
-                ? Finding.ok(NAME, "loaded, WAL is encrypted: archive-push decrypts it, archive-get encrypts it again")
-                : Finding.ok(NAME, "loaded, WAL is not encrypted");
+                ? Finding.ok(
+                        NAME,
+                        "loaded, and pg_tde.wal_encrypt is on; only the data directory shows whether that takes effect")
+                : Finding.ok(NAME, "loaded, and pg_tde.wal_encrypt is off");
     }
 
     /** The role may be forbidden to call the function. That must not hide what else is wrong in the database. */

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.check.server;
 
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.RewindAdvice;
-import io.tidemark.pipeline.config.Advice;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,7 +14,7 @@ import java.util.stream.Stream;
  * @param text what {@code pg_tde_version()} returns, such as {@code pg_tde 2.2.0}; empty if it could not be called
  */
 record TdeVersion(String text) {
-    private static final String TESTED = "pg_tde 2.2.0";
+    private static final List<String> TESTED = List.of("pg_tde 2.2.0", "pg_tde 2.2.1");
     private static final int[] LAST_UNSAFE_REWIND = {2, 2, 0};
     private static final Pattern NUMBER = Pattern.compile("pg_tde ([0-9]{1,6}(?:\\.[0-9]{1,6}){1,2}).*");
 
@@ -29,13 +28,13 @@ record TdeVersion(String text) {
                     TdeProbe.NAME,
                     "its version is not known, because pg_tde_version() could not be called in any database that was checked");
         }
-        return text.equals(TESTED)
-                ? Finding.ok(TdeProbe.NAME, "the version is " + text + ", with which Tidemark was tested")
-                : Finding.advice(
-                        Advice.UNTESTED_VERSION,
-                        TdeProbe.NAME,
-                        "the version is " + text + ", and Tidemark was tested only with " + TESTED,
-                        "`tidemark rehearse` shows whether its backups restore");
+        // Another number alone needs nobody. TdeFormatProbe warns if that version writes something unknown.
+        return Finding.ok(
+                TdeProbe.NAME,
+                "the version is " + text
+                        + (TESTED.contains(text)
+                                ? ", with which Tidemark was tested"
+                                : ", and Tidemark was tested only with " + String.join(" and ", TESTED)));
     }
 
     private Finding rewind() {

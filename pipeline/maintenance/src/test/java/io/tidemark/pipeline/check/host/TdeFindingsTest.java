@@ -134,8 +134,9 @@ final class TdeFindingsTest {
                 data.resolve("backup_label.old"), "CHECKPOINT LOCATION: 0/3000060\nBACKUP METHOD: pg_rewind\n");
 
         assertThat(findings())
-                .anyMatch(finding ->
-                        finding.verdict() == Verdict.WARN && finding.text().contains("was rewound"));
+                .anyMatch(finding -> finding.verdict() == Verdict.WARN
+                        && finding.text().contains("was rewound")
+                        && finding.text().contains("From pg_tde 2.2.1 on, pg_tde_rewind re-encrypts"));
     }
 
     @Test

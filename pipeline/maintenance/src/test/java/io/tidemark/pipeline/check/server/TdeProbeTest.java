@@ -69,7 +69,7 @@ final class TdeProbeTest {
     @CsvSource({
         "pg_tde 2.2.0, with which Tidemark was tested, pg_tde_rewind are unsafe",
         "pg_tde 2.1.2, tested only with, pg_tde_rewind are unsafe",
-        "pg_tde 2.2.1, tested only with, is untested",
+        "pg_tde 2.2.1, with which Tidemark was tested, is untested",
         "pg_tde 2.10, tested only with, is untested",
         "'', not known, pg_tde_rewind are unsafe"
     })
@@ -77,6 +77,7 @@ final class TdeProbeTest {
         List<Finding> findings = new TdeVersion(version).findings();
 
         assertThat(findings.get(0).text()).contains(version, tested);
+        assertThat(findings.get(0).advice()).isNull();
         assertThat(findings.get(1).text()).contains(rewind);
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.PromotionFiles;
+import io.tidemark.pipeline.postgres.WalProtection;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param slots how many bytes of WAL each replication slot kept at the last checkpoint
  * @param givenUp the last segment that a person has given up since the last backup on this host; null for none
  * @param promotion the call of archive-get that holds a standby; null for none
+ * @param protection whether pg_tde encrypts the WAL
  */
 public record WalDirectory(
         WaitingWal waiting,
@@ -39,14 +41,24 @@ public record WalDirectory(
         ArchiverProcess archiver,
         Map<String, Long> slots,
         @Nullable WalSegmentName givenUp,
-        PromotionFiles.@Nullable Wait promotion) {
+        PromotionFiles.@Nullable Wait promotion,
+        WalProtection protection) {
     public WalDirectory {
         slots = Map.copyOf(slots);
     }
 
     /** For a directory whose server cannot be seen. */
     public WalDirectory(WaitingWal waiting, long freeBytes, long sizeBytes, @Nullable Lsn written) {
-        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN, Map.of(), null, null);
+        this(
+                waiting,
+                freeBytes,
+                sizeBytes,
+                written,
+                ArchiverProcess.UNKNOWN,
+                Map.of(),
+                null,
+                null,
+                WalProtection.UNKNOWN);
     }
 
     private static final String READY = ".ready";
@@ -106,7 +118,8 @@ public record WalDirectory(
                 givenUp.pollLast(),
                 Files.exists(dataDirectory.resolve("standby.signal"))
                         ? new PromotionFiles(dataDirectory).waiting().orElse(null)
-                        : null);
+                        : null,
+                WalProtection.of(dataDirectory));
     }
 
     /** Returns up to where the server takes its WAL for archived; null if that is not known. */

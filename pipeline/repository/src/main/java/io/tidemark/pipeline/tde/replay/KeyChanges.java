@@ -84,7 +84,16 @@ public record KeyChanges(List<KeyChange> changes, Extent extent) {
         return json;
     }
 
-    static KeyChanges of(SegmentReport report) {
+    /** Returns the position of the first record whose kind or layout this version does not know. */
+    public Optional<Lsn> firstUnknown() {
+        return changes.stream()
+                .filter(change -> change.what() == KeyChange.What.UNKNOWN)
+                .map(KeyChange::lsn)
+                .findFirst();
+    }
+
+    /** Returns the changes that the check of a segment has found. */
+    public static KeyChanges of(SegmentReport report) {
         List<KeyChange> changes = report.tdeRecords().stream()
                 .filter(WalRecord::isMainDataWhole)
                 .flatMap(record -> KeyChange.of(record).stream())
