@@ -1,5 +1,5 @@
 # Runs .ci/run for each change. Every night it runs .ci/full on a machine with a Docker engine, so that the tests that need containers run too,
-# and .ci/pg_tde on Percona's packages.
+# and .ci/pg_tde on Percona's packages of PostgreSQL 17 and 18.
 name: CI
 
 on:
@@ -60,9 +60,13 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        postgres: [17, 18]
     # Percona's image has its own packages of the server and of pg_tde. Some histories mount a file system.
     container:
-      image: percona/percona-distribution-postgresql:17
+      image: percona/percona-distribution-postgresql:${{ matrix.postgres }}
       options: --user root --privileged --init
     steps:
       - name: Install the tools
@@ -85,4 +89,4 @@ jobs:
       - name: Test
         run: |
           cp -R "$GITHUB_WORKSPACE" /srv/tidemark
-          PATH=$JAVA_HOME/bin:/opt/tools/bin:$PATH /srv/tidemark/.ci/pg_tde /usr/pgsql-17
+          PATH=$JAVA_HOME/bin:/opt/tools/bin:$PATH /srv/tidemark/.ci/pg_tde /usr/pgsql-${{ matrix.postgres }}

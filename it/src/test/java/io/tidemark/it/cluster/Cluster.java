@@ -24,6 +24,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster implements AutoCloseable {
     public static final int NEWEST = 19;
+    private static final int DEFAULT = 17;
 
     static final String PASSWORD = "scratch";
     private static final Pattern LABEL = Pattern.compile("(?m)^backup ([0-9]{8}T[0-9]{6}Z-[0-9a-f]{6})$");
@@ -56,6 +58,7 @@ public final class Cluster implements AutoCloseable {
     private final List<PostgresServer> servers = new ArrayList<>();
     private final List<Programs.Running> services = new CopyOnWriteArrayList<>();
     private int major;
+    private final Map<Integer, PgTde> olderTde = new HashMap<>();
     private Programs programs;
     private Product product;
     private String root = "";
@@ -77,8 +80,8 @@ public final class Cluster implements AutoCloseable {
             Product installed,
             Map<String, String> variables) {
         this.environment = environment;
-        this.major = major;
-        this.tde = major == PgTde.MAJOR ? PgTde.everywhere() : null;
+        this.tde = major == DEFAULT ? PgTde.everywhere() : null;
+        this.major = tde == null ? major : tde.major();
         this.name = environment.nextName();
         this.repositories = List.copyOf(repositories);
         this.directory = environment.scratch().readable(name);
@@ -108,7 +111,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a cluster of PostgreSQL 17 with one repository, {@code local}. */
     public static Cluster of(TestEnvironment environment) {
-        return new Cluster(environment, 17, List.of("local"));
+        return new Cluster(environment, DEFAULT, List.of("local"));
     }
 
     /**
@@ -116,7 +119,7 @@ public final class Cluster implements AutoCloseable {
      * supports.
      */
     public static Cluster ofNewest(TestEnvironment environment) {
-        return new Cluster(environment, PgTde.everywhere() == null ? NEWEST : PgTde.MAJOR, List.of("local"));
+        return new Cluster(environment, PgTde.everywhere() == null ? NEWEST : DEFAULT, List.of("local"));
     }
 
     /** Returns a cluster whose servers run pg_tde, so that tables and WAL are encrypted. */
@@ -128,6 +131,14 @@ public final class Cluster implements AutoCloseable {
     /** Lets the servers of this cluster run pg_tde. Call this before the first one is made. */
     public Cluster withPgTde() {
         tde = PgTde.installed();
+        major = tde.major();
+        return this;
+    }
+
+    /** Lets a cluster with pg_tde begin on an older major version. */
+    public Cluster beginningOn(PgTde older) {
+        major = older.major();
+        olderTde.put(major, older);
         return this;
     }
 
@@ -194,7 +205,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a cluster with its own copy of Tidemark, for tests that damage the installation. */
     public static Cluster withOwnInstallation(TestEnvironment environment) {
-        return new Cluster(environment, 17, List.of("local"), environment.anotherInstallation(), Map.of());
+        return new Cluster(environment, DEFAULT, List.of("local"), environment.anotherInstallation(), Map.of());
     }
 
     /** Returns a cluster of PostgreSQL 17 for which Java sees this many processors. Without a daemon, its calls run batches. */
@@ -202,7 +213,7 @@ public final class Cluster implements AutoCloseable {
         Map<String, String> variables = new LinkedHashMap<>(environment.warmJava());
         variables.put("TIDEMARK_JAVA_OPTS", "-XX:ActiveProcessorCount=" + processors);
         variables.put("WARM_JAVA_BATCHES", "yes");
-        return new Cluster(environment, 17, repositories, environment.product(), variables);
+        return new Cluster(environment, DEFAULT, repositories, environment.product(), variables);
     }
 
     /**
@@ -550,7 +561,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns the installation whose programs run this cluster's servers of a major version. */
     public Path postgres(int version) {
-        return tde == null ? environment.postgres(version) : tde.installation();
+        return tde == null
+                ? environment.postgres(version)
+                : olderTde.getOrDefault(version, tde).installation();
     }
 
     TestEnvironment environment() {

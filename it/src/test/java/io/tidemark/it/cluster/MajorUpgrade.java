@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * A real {@code pg_upgrade} of a cluster's server. It copies the files, so it can be rolled back. The new server gets the settings of the old
  * one and is not started. Telling Tidemark, as with {@code init --new-system}, is left to the test.
  *
- * <p>There is only one version with pg_tde. An encrypted cluster is upgraded to that same version, which also gives it a new system
- * identifier. pg_upgrade refuses this if there are tablespaces.
+ * <p>An encrypted cluster is upgraded to the installed version with pg_tde. If it has that version already, it still gets a new system
+ * identifier, but pg_upgrade refuses tablespaces.
  */
 public final class MajorUpgrade {
     /** The newest version whose pg_upgrade can be installed. */
@@ -38,7 +38,7 @@ public final class MajorUpgrade {
         this.oldMajor = cluster.major();
         this.oldPlace = oldPlace;
         this.oldData = oldData;
-        cluster.major(cluster.isEncrypted() ? oldMajor : major);
+        cluster.major(cluster.isEncrypted() ? PgTde.installed().major() : major);
         cluster.newDirectory(data);
         this.server = cluster.serverOn(data);
         upgrade();

@@ -2,17 +2,21 @@ package io.tidemark.it.cluster;
 
 import io.tidemark.it.kmip.KmsServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
 import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * An installation of PostgreSQL 17 with Percona's extensions and pg_tde 2.2, from the directory in {@code -Dtidemark.pg_tde}.
- * All users must be able to read its files. With {@code -Dtidemark.encrypted=true}, every cluster of version 17 uses it, so
+ * An installation of PostgreSQL with Percona's extensions and pg_tde 2.2, from the directory in {@code -Dtidemark.pg_tde}.
+ * All users must be able to read its files. With {@code -Dtidemark.encrypted=true}, every cluster of the default version uses it, so
  * that each scenario tests an encrypted server.
  *
  * @param installation the directory with {@code bin}
@@ -20,15 +24,32 @@ import org.opentest4j.TestAbortedException;
 public record PgTde(Path installation) {
     public static final String OTHER_KEY = "elsewhere";
 
-    static final int MAJOR = 17;
-
     /** @throws TestAbortedException if no installation is configured */
     public static PgTde installed() {
-        String named = System.getProperty("tidemark.pg_tde");
+        return named("tidemark.pg_tde", "PostgreSQL");
+    }
+
+    /** Returns the installation from which a scenario upgrades to that one. */
+    public static PgTde older() {
+        return named("tidemark.pg_tde.older", "an older major version");
+    }
+
+    private static PgTde named(String property, String what) {
+        String named = System.getProperty(property);
         if (named == null) {
-            throw new TestAbortedException("needs -Dtidemark.pg_tde: where PostgreSQL 17 with pg_tde is installed");
+            throw new TestAbortedException("needs -D" + property + ": where " + what + " with pg_tde is installed");
         }
         return new PgTde(Path.of(named));
+    }
+
+    int major() {
+        ProcessBuilder postgres =
+                new ProcessBuilder(installation.resolve("bin/postgres").toString(), "--version");
+        try (Scanner said = new Scanner(postgres.start().getInputStream(), StandardCharsets.UTF_8)) {
+            return Integer.parseInt(said.findInLine("[0-9]+"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the installation if all clusters must use it, otherwise null. */

@@ -7,6 +7,7 @@ import io.tidemark.it.cluster.IntegrityCheck;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.PlaintextSearch;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
@@ -22,14 +23,18 @@ import java.util.regex.Pattern;
 final class LiveCluster implements AutoCloseable {
     static final String OTHER_KEY = "other:" + PgTde.OTHER_KEY;
 
-    private static final Pattern PLAIN = Pattern.compile("secret row [0-9]");
+    static final Pattern PLAIN = Pattern.compile("secret row [0-9]");
 
     final Cluster cluster;
     final PostgresServer server;
 
     /** Makes a server that has not loaded pg_tde yet, and starts it. */
     LiveCluster(TestEnvironment environment) throws SQLException {
-        cluster = Cluster.encrypted(environment).withOtherPrincipalKey().withKeysSetUpLater();
+        this(Cluster.encrypted(environment));
+    }
+
+    LiveCluster(Cluster encrypted) throws SQLException {
+        cluster = encrypted.withOtherPrincipalKey().withKeysSetUpLater();
         cluster.initRepositories();
         server = cluster.newServer(Map.of("min_wal_size", "4MB"), "--wal-segsize=1");
         server.start();
@@ -56,6 +61,17 @@ final class LiveCluster implements AutoCloseable {
         server.stop();
         server.configure(Map.of(setting, value));
         server.start();
+    }
+
+    /** Returns Tidemark with the login in its environment, as {@code setup} needs it. */
+    Product asSuperuser() {
+        return cluster.product()
+                .with(cluster.programs()
+                        .with(Map.of(
+                                "PGUSER",
+                                "postgres",
+                                "PGPASSFILE",
+                                cluster.directory().resolve("pgpass").toString())));
     }
 
     void createTable() throws SQLException {

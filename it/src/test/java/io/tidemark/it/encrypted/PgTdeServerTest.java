@@ -114,7 +114,7 @@ final class PgTdeServerTest {
                 .run("check", "--verbose", "--set", "cluster.prod.connection=" + cluster.connection(server));
 
         assertThat(check.exit()).as(check.said()).isIn(0, 1);
-        assertThat(check.said()).contains("0 FAIL", "WAL is encrypted");
+        assertThat(check.said()).contains("0 FAIL", "WAL is encrypted:");
     }
 
     @Test

@@ -290,7 +290,7 @@ final class StolenKeyTest {
                         "fast",
                         "PATH",
                         cluster.product().launcher().getParent() + ":"
-                                + cluster.postgres(17).resolve("bin") + ":/usr/bin:/bin"))
+                                + cluster.postgres(cluster.major()).resolve("bin") + ":/usr/bin:/bin"))
                 .run(
                         List.of("sh", "-ec", String.join("\n", ManualPages.commands(PAGE, heading, names))),
                         directory,

@@ -2,8 +2,10 @@ package io.tidemark.it.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.MajorUpgrade;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
@@ -16,14 +18,16 @@ final class Upgrades {
     static boolean isPossible(History history) {
         return history.isHealthy()
                 && (history.layout().encrypted()
-                        ? !history.layout().tablespace() && isOnFirstTimeline(history)
+                        ? !history.layout().tablespace() && survivesTimelineOne(history)
                         : history.production().cluster().major() < MajorUpgrade.NEWEST);
     }
 
-    /** The keys of pg_tde's WAL belong to timelines. After a promotion, pg_tde_upgrade has failed to read the WAL that it wrote on timeline 1. */
-    private static boolean isOnFirstTimeline(History history) {
+    /** After a promotion, pg_tde_upgrade 2.2.0 cannot read the WAL that it writes on timeline 1. */
+    private static boolean survivesTimelineOne(History history) {
         try {
-            return CommitLedger.timeline(history.production().session()) == 1;
+            Connection session = history.production().session();
+            return CommitLedger.timeline(session) == 1
+                    || !Cluster.text(session, "SELECT pg_tde_version()").equals("pg_tde 2.2.0");
         } catch (SQLException lost) {
             throw new AssertionError(lost);
         }

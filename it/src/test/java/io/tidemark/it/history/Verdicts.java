@@ -61,6 +61,7 @@ final class Verdicts {
                 .isEqualTo(window);
 
         String check = check(history);
+        assertThat(check).doesNotContain("[wal-unencrypted]", "[upgrade-unencrypted]");
         Matcher shown = WINDOW.matcher(check);
         assertThat(shown.find()).as("check shows a window: %s", check).isTrue();
         assertThat(time(shown, 1))

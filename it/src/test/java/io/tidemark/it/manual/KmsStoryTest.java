@@ -91,7 +91,7 @@ final class KmsStoryTest {
             List<String> commands = commands("3. Set up");
             String sheet = must(commands.get(0) + lost.protection());
             commands.stream().skip(1).forEach(this::must);
-            assertThat(sheet).contains("PostgreSQL 17 with pg_tde, in " + server.dataDirectory());
+            assertThat(sheet).contains("PostgreSQL " + cluster.major() + " with pg_tde, in " + server.dataDirectory());
             try (Connection session = connect()) {
                 ledger.create(session);
             }
@@ -109,7 +109,9 @@ final class KmsStoryTest {
                                 .get(0)
                                 .replaceFirst("restore .*", "info --config /dev/null --settings \\\\")
                                 .replace("/PATH/", safe + "/")))
-                        .contains("PostgreSQL 17 with pg_tde", "cluster.main.receive.in-daemon: true");
+                        .contains(
+                                "PostgreSQL " + cluster.major() + " with pg_tde",
+                                "cluster.main.receive.in-daemon: true");
                 assertThat(ended(5, takeOver(sheet))).contains("--create-principal-key");
                 must(takeOver(sheet) + LostHost.withoutKms(sheet).replace("/PATH/", host + "/"));
                 lost.adopt(sheet, "$PGDATA");
@@ -178,7 +180,7 @@ final class KmsStoryTest {
         variables.put(
                 "PATH",
                 cluster.product().launcher().getParent() + ":"
-                        + cluster.postgres(17).resolve("bin") + ":/usr/bin:/bin");
+                        + cluster.postgres(cluster.major()).resolve("bin") + ":/usr/bin:/bin");
         variables.putAll(Map.of(
                 "PGHOST",
                 sockets.toString(),

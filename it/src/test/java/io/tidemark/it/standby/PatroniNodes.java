@@ -134,7 +134,8 @@ final class PatroniNodes implements AutoCloseable {
                         cluster.directory().resolve(node + ".yml").toString(),
                         "PATH",
                         cluster.product().launcher().getParent() + ":"
-                                + cluster.postgres(17).resolve("bin") + ":" + python.getParent() + ":/usr/bin:/bin"));
+                                + cluster.postgres(cluster.major()).resolve("bin") + ":" + python.getParent()
+                                + ":/usr/bin:/bin"));
     }
 
     int port(String name) {
