@@ -106,13 +106,19 @@
     <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:CheckReturnValue:Packages=reactor.core.publisher -Xep:CheckReturnValue:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MutablePublicArray:ERROR -Xep:Immutable:ERROR -Xep:ImmutableEnumChecker:ERROR -Xep:NonFinalStaticField:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:PatternMatchingInstanceof:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NarrowCalculation:ERROR -Xep:BoxedPrimitiveEquality:ERROR -Xep:TimeUnitMismatch:ERROR -Xep:DurationToLongTimeUnit:ERROR -Xep:PreferJavaTimeOverload:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:InsecureCryptoUsage:ERROR -Xep:RestrictedApi:ERROR -Xep:ByteBufferBackingArray:ERROR -Xep:MustBeClosedChecker:ERROR -Xep:StreamResourceLeak:ERROR -Xep:InterruptedExceptionSwallowed:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:UnusedException:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingOverride:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:MultiVariableDeclaration:ERROR</errorprone.checks>
 
     <tidemark.effort>1</tidemark.effort>
+    <!-- JUnit ends a test after this time, and prints all threads. Maven ends a process whose test does not react, and names its class. -->
+    <test.limit>5m</test.limit>
+    <test.process-seconds>900</test.process-seconds>
+    <surefire.timeout>${test.process-seconds}</surefire.timeout>
+    <failsafe.timeout>${test.process-seconds}</failsafe.timeout>
+    <test.limits>-Djunit.jupiter.execution.timeout.default=${test.limit} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -Djunit.jupiter.execution.timeout.mode=disabled_on_debug</test.limits>
     <!-- a ready versitygw for the scenarios; empty: one that go install has put where it puts things -->
     <tidemark.versitygw/>
     <argLine/>
     <jdk.argLine/>
     <!-- more options for the Java of the scenarios; a -DargLine on the command line does not reach it -->
     <scenarios.argLine/>
-    <test.argLine>-Xmx1g -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.tidemark.sinks.testing.CountingLeakDetector -Djunit.jupiter.extensions.autodetection.enabled=true -Dtidemark.effort=${tidemark.effort}</test.argLine>
+    <test.argLine>-Xmx1g -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.tidemark.sinks.testing.CountingLeakDetector -Djunit.jupiter.extensions.autodetection.enabled=true -Dtidemark.effort=${tidemark.effort} ${test.limits}</test.argLine>
   </properties>
 
   <dependencyManagement>
@@ -633,6 +639,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
         </plugin>
@@ -910,7 +921,35 @@
       <properties>
         <unit.without/>
         <unit.compiler>${test.compiler}</unit.compiler>
+        <test.limit>30m</test.limit>
+        <test.process-seconds>21600</test.process-seconds>
         <quick-tests>false</quick-tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A scenario that -Dit.test names may be a long one. -->
+      <id>named-scenario</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.limit>30m</test.limit>
+        <test.process-seconds>21600</test.process-seconds>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With -Dtidemark.effort, one test may take hours. -->
+      <id>long-tests</id>
+      <activation>
+        <property>
+          <name>tidemark.effort</name>
+        </property>
+      </activation>
+      <properties>
+        <test.limit>24h</test.limit>
+        <test.process-seconds>172800</test.process-seconds>
       </properties>
     </profile>
     <profile>
@@ -967,6 +1006,10 @@
     <profile>
       <!-- mvn -Ppackages -DskipTests package: what users install, in deploy/packages/target/release -->
       <id>packages</id>
+      <properties>
+        <test.limit>30m</test.limit>
+        <test.process-seconds>21600</test.process-seconds>
+      </properties>
       <modules>
         <module>deploy/packages</module>
       </modules>

@@ -5,6 +5,14 @@
 cache=~/.cache/tidemark-tests
 [ "$(id -u)" != 0 ] || cache=/var/cache/tidemark-tests
 
+# within MINUTES COMMAND...: runs a program without input. If it takes longer, it is ended and named.
+within() {
+    local code=0
+    timeout --foreground --kill-after=10 "$1m" "${@:2}" </dev/null || code=$?
+    [ $code != 124 ] && [ $code != 137 ] || echo "ci: FAILED: killed, or not finished after $1 minutes: ${*:2}" >&2
+    return $code
+}
+
 # Installs the programs that some tests need besides a JDK and Maven. Without them, those tests would be skipped.
 install_programs() {
     if ! command -v micromamba >/dev/null 2>&1; then
@@ -23,12 +31,13 @@ install_programs() {
     /usr/bin/python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
     if [ "$(id -u)" = 0 ] && [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null 2>&1; then
         echo "ci: installing ${missing[*]}"
-        { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"; } >/tmp/tidemark-ci-apt.log 2>&1 ||
+        { within 3 apt-get update -q &&
+            DEBIAN_FRONTEND=noninteractive within 10 apt-get install -q -y --no-install-recommends "${missing[@]}"; } >/tmp/tidemark-ci-apt.log 2>&1 ||
             { echo "ci: could not install ${missing[*]}"; tail -5 /tmp/tidemark-ci-apt.log; }
     fi
     # AlertRulesTest and PoolerTest unpack programs from Debian's packages, for which apt needs its lists.
     if [ "$(id -u)" = 0 ] && ! { command -v promtool && command -v pgbouncer; } >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1; then
-        apt-get update -q >>/tmp/tidemark-ci-apt.log 2>&1 || echo "ci: could not update the lists of apt"
+        within 3 apt-get update -q >>/tmp/tidemark-ci-apt.log 2>&1 || echo "ci: could not update the lists of apt"
     fi
 }
 
@@ -58,7 +67,7 @@ python_tools() {
     (
         flock 9
         [ -f "$tools/.complete" ] ||
-            { /usr/bin/python3 -m venv --clear "$tools" && "$tools/bin/pip" install -q "$@" && touch "$tools/.complete"; }
+            { /usr/bin/python3 -m venv --clear "$tools" && within 10 "$tools/bin/pip" install -q "$@" && touch "$tools/.complete"; }
     ) 9>"$tools.lock"
 }
 
@@ -80,7 +89,8 @@ of_pom() { sed -n "s,.*<$1>\(.*\)</$1>.*,\1,p" pom.xml | head -1; }
 make_archive() {
     installation=$scratch/tidemark-$(of_pom version)
     # The script only reports what it could not learn, so that it never fails an installation.
-    deploy/bin/tidemark-class-data 2>"$scratch/class-data.log" && ! grep '^tidemark-class-data: no class' "$scratch/class-data.log" &&
+    within 20 deploy/bin/tidemark-class-data 2>"$scratch/class-data.log" || { cat "$scratch/class-data.log" && return 1; }
+    ! grep '^tidemark-class-data: no class' "$scratch/class-data.log" &&
         deploy/packages/archive "$scratch" "$(of_pom version)" "$(of_pom project.build.outputTimestamp)" &&
         rm -rf "$installation" && tar -xpzf "$scratch"/release/*.tar.gz -C "$scratch"
 }

@@ -129,6 +129,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <argLine>${test.limits}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <includes>
             <include>**/*Test.java</include>

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -25,7 +24,8 @@ final class KeptDirectory {
             ? Path.of("/var/cache/tidemark-tests")
             : Path.of(System.getProperty("user.home"), ".cache/tidemark-tests");
 
-    private static final int MINUTES = 20;
+    /** It is shorter than a test's own limit, so that the failure names the download. Only long tests compile programs. */
+    private static final int MINUTES = Integer.getInteger("tidemark.effort", 1) > 1 ? 20 : 8;
 
     private final String name;
 
@@ -79,11 +79,16 @@ final class KeptDirectory {
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
             builder.environment().remove("PYTHONPATH");
             Process process = builder.start();
-            if (!process.waitFor(MINUTES, TimeUnit.MINUTES)) {
+            try {
+                if (!process.waitFor(MINUTES, TimeUnit.MINUTES)) {
+                    throw new AssertionError(String.join(" ", command) + " has not ended after " + MINUTES
+                            + " minutes. Its output:\n" + lastLog());
+                }
+                return process.exitValue() == 0;
+            } finally {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
-                throw new AssertionError(Arrays.toString(command) + " runs after " + MINUTES + " minutes");
             }
-            return process.exitValue() == 0;
         } catch (IOException none) {
             return false;
         } catch (InterruptedException e) {
