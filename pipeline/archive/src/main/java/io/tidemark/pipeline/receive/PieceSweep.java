@@ -31,6 +31,7 @@ final class PieceSweep {
     /** A segment that is still not archived after so many rounds, like the last one of a timeline, is then looked for only that often. */
     private static final int PATIENT_ROUNDS = 30;
 
+    private static final int ROUNDS_AFTER_A_REFUSAL = 60;
     private static final int DELETIONS_AT_ONCE = 4;
 
     private final Repository repository;
@@ -61,22 +62,25 @@ final class PieceSweep {
     /** Does one round, and takes up a rotated key. */
     void run() {
         awaitDone(repository.keyring().refresh());
-        if (!mayDelete) {
-            return;
-        }
+
         int round = rounds.incrementAndGet();
         try {
             if (round >= nextListing) {
                 nextListing = round + PATIENT_ROUNDS;
                 sweepAll(round);
                 nextListing = round + ROUNDS_BETWEEN_LISTINGS;
+                mayDelete = true;
             } else {
                 sweepWaiting(round);
             }
         } catch (AccessRefused | StoreUnsuitable refused) {
-            mayDelete = false;
+            // Somebody may grant the right later, and a store may refuse only for a while.
+            nextListing = round + ROUNDS_AFTER_A_REFUSAL;
             waiting.clear();
-            events.report(Event.of(ReceiveEvent.PIECES_STAY).with("repository", repository.name()));
+            if (mayDelete) {
+                events.report(Event.of(ReceiveEvent.PIECES_STAY).with("repository", repository.name()));
+            }
+            mayDelete = false;
         }
     }
 

@@ -15,16 +15,24 @@ import io.tidemark.pipeline.catalog.layout.TimelineMark;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.testing.FixedKeyring;
 import io.tidemark.pipeline.event.Event;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ForwardingStore;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.testing.cloud.CountingBucket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -128,6 +136,35 @@ final class ReceiverCostTest {
 
         assertThat(bucket.names).contains(next).doesNotContain(finished);
         assertThatThrownBy(promotions::look).hasMessageContaining("stale primary");
+    }
+
+    @Test
+    void sweep_thatWasRefused_deletesOnceItMay() {
+        open(CloudSettings.Vendor.values()[0]);
+        AtomicBoolean refuses = new AtomicBoolean(true);
+        ObjectStore store = new ForwardingStore(repository.store()) {
+            @Override
+            public Mono<Void> delete(ObjectName name) {
+                return refuses.get() ? Mono.error(new AccessRefused("403", null)) : super.delete(name);
+            }
+
+            @Override
+            public Mono<Void> deleteAll(List<ObjectName> names) {
+                return Flux.fromIterable(names).concatMap(this::delete).then();
+            }
+        };
+        PieceSweep sweep = new PieceSweep(
+                repository.through(repository.objects().storedThrough(store)), SYSTEM, SIZE, events::add);
+        String finished = piece(TIMELINE, END, 100);
+        archive(CURRENT);
+        IntStream.range(0, 1000).forEach(minute -> sweep.run());
+        assertThat(bucket.names).contains(finished);
+        assertThat(events).hasSize(1);
+
+        refuses.set(false);
+        IntStream.range(0, 60).forEach(minute -> sweep.run());
+
+        assertThat(bucket.names).doesNotContain(finished);
     }
 
     private int idleDay() {

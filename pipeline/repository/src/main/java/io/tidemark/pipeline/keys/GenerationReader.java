@@ -36,7 +36,7 @@ final class GenerationReader {
     GenerationReader(ObjectStore store, RepositoryMarker marker, List<Identity> identities, RootExpectation root) {
         this.store = store;
         this.marker = marker;
-        this.identities = List.copyOf(identities);
+        this.identities = identities.stream().map(Identity::forOneSearch).toList();
         this.root = root;
     }
 

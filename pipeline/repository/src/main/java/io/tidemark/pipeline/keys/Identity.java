@@ -26,6 +26,11 @@ public sealed interface Identity permits FileIdentity, ServerIdentity, RecoveryI
     /** Returns what an opened keyset proves about its author. */
     Proof proof();
 
+    /** Returns this identity for one search of a repository's generations. What one search has tried in vain does not limit the next one. */
+    default Identity forOneSearch() {
+        return this;
+    }
+
     /** Whether only an owner of the key can have made the keyset. */
     enum Proof {
         /** The keyset is encrypted with a shared key, so its author has this key. */

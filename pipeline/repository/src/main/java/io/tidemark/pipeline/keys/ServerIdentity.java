@@ -27,7 +27,7 @@ import reactor.core.publisher.Mono;
 /**
  * Opens keysets with keys of a KMIP server or of Vault. The generation says which key it needs, but anybody who can write into
  * the repository can make a generation. So a missing, denied or wrong key only makes the generation invalid, and the number of
- * such attempts is limited. Only a server that does not answer is a failure.
+ * such attempts in one search is limited. Only a server that does not answer is a failure.
  */
 public final class ServerIdentity implements Identity {
     private static final int MOST_ATTEMPTS = 4;
@@ -71,6 +71,11 @@ public final class ServerIdentity implements Identity {
                     .next()
                     .switchIfEmpty(Mono.defer(() -> Mono.error(verdict(failures))));
         });
+    }
+
+    @Override
+    public Identity forOneSearch() {
+        return new ServerIdentity(kind, provider, wrapper);
     }
 
     @Override

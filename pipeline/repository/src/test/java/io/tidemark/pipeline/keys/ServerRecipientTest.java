@@ -148,6 +148,24 @@ class ServerRecipientTest {
     }
 
     @Test
+    void open_afterAThousandRefusalsOfEachKind_succeeds() {
+        server.keys.put("tidemark-prod", filled(7));
+        plant(1, choice("tidemark-prod"));
+        ServerIdentity identity = identity(null);
+        for (Reason reason : Reason.values()) {
+            server.refusals.put("tidemark-prod", reason);
+            for (int i = 0; i < 1000; i++) {
+                assertThatThrownBy(() -> open(identity)).isInstanceOf(KeysFailed.class);
+            }
+            server.refusals.clear();
+
+            try (OpenedKeyset opened = open(identity)) {
+                assertThat(opened.derivations().rootHex()).as(reason.name()).isEqualTo(cluster.root());
+            }
+        }
+    }
+
+    @Test
     void open_thousandsOfForgedGenerations_asksForALimitedNumberOfKeys() {
         ServerIdentity identity = identity(null);
         for (int number = 1; number <= 200; number++) {
