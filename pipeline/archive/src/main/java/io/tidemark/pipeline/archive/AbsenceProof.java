@@ -35,6 +35,13 @@ final class AbsenceProof {
     private final FetchRequest request;
     private final StreamedSegments.@Nullable Cover streamed;
 
+    /** Where the proof looks for signs that the file has existed. */
+    enum Signs {
+        ALL,
+        /** For a standby, whose failover must not wait until every manifest is read. Only WAL that exists can hold up its promotion. */
+        IN_THE_WAL
+    }
+
     /** @param streamed what the streamed pieces hold of the segment; null for other files */
     AbsenceProof(
             Repository repository,
@@ -50,11 +57,11 @@ final class AbsenceProof {
     }
 
     /** Returns {@link Answer.Absent}, or the doubt that speaks against it. Fails if the repository cannot be read. */
-    Mono<Answer> run() {
+    Mono<Answer> run(Signs signs) {
         return Mono.fromSupplier(this::neededByRestore)
                 .flatMap(plan -> plan.isPresent()
                         ? Mono.just(plan.get())
-                        : signOfExistence().map(this::gap).defaultIfEmpty(new Answer.Absent()));
+                        : signOfExistence(signs).map(this::gap).defaultIfEmpty(new Answer.Absent()));
     }
 
     /**
@@ -83,16 +90,14 @@ final class AbsenceProof {
                 && timeline.number() > 1;
     }
 
-    private Mono<String> signOfExistence() {
+    private Mono<String> signOfExistence(Signs signs) {
         WalFileName file = request.file();
         if (file instanceof WalFileName.Segment asked) {
             return laterOnTimeline(asked.name())
                     .switchIfEmpty(Mono.fromSupplier(this::streamedSign))
                     .switchIfEmpty(Mono.defer(
                             () -> descendant(asked.timeline(), asked.name().end(size))))
-                    .switchIfEmpty(Mono.defer(() -> new BackupNeeds(repository, system, size, unreadable())
-                            .needing(asked.name())
-                            .map(manifest -> "the backup " + manifest + " needs it")))
+                    .switchIfEmpty(Mono.defer(() -> signs == Signs.ALL ? backupNeeding(asked.name()) : Mono.empty()))
                     .switchIfEmpty(Mono.defer(() -> expired(asked.name())));
         }
         // The first timeline has no history file, and yet a server that ends its recovery asks for it. Source:
@@ -134,6 +139,12 @@ final class AbsenceProof {
         return streamed.isWhole() ? "it was streamed to its end" : null;
     }
 
+    private Mono<String> backupNeeding(WalSegmentName asked) {
+        return new BackupNeeds(repository, system, size, unreadable())
+                .needing(asked)
+                .map(manifest -> "the backup " + manifest + " needs it");
+    }
+
     private BackupNeeds.Unreadable unreadable() {
         return request.through() == null ? BackupNeeds.Unreadable.DOUBT : BackupNeeds.Unreadable.PASSED_OVER;
     }
@@ -141,7 +152,9 @@ final class AbsenceProof {
     private Mono<String> laterOnTimeline(WalSegmentName asked) {
         return repository
                 .store()
-                .list(ObjectNames.walPrefix(system, asked.timeline()))
+                .list(
+                        ObjectNames.walPrefix(system, asked.timeline()),
+                        ObjectNames.segment(system, asked).value())
                 .map(object -> object.name())
                 .filter(name -> segmentOf(name)
                         .filter(found -> found.compareTo(asked) > 0)
@@ -162,13 +175,7 @@ final class AbsenceProof {
 
     /** Looks for a timeline that left this one at or after a position. Up to there this timeline was written. */
     private Mono<String> descendant(TimelineId timeline, Lsn from) {
-        return repository
-                .store()
-                .list(ObjectNames.walPrefix(system))
-                .map(object -> object.name())
-                .filter(name -> historyOf(name)
-                        .filter(found -> found.compareTo(timeline) > 0)
-                        .isPresent())
+        return StoredHistory.objectsAfter(repository.objects(), system, timeline)
                 .transform(inTurn(
                         name -> history(name)
                                 .filter(history -> history.endOf(timeline)

@@ -49,7 +49,8 @@ record ArchiveQuestions(
             ConfiguredRepository repository,
             FetchRequest request,
             Function<FoundFile, Mono<Void>> target,
-            UnfinishedSegment unfinished) {
+            UnfinishedSegment unfinished,
+            AbsenceProof.Signs signs) {
         // Only a repository that was opened anew may say that a file is absent.
         return orDoubt(
                 repository,
@@ -57,7 +58,7 @@ record ArchiveQuestions(
                         .ifKept(opened -> search(opened, request, target).deliverIfOrdinary())
                         .switchIfEmpty(repository.use(opened -> {
                             RepositorySearch search = search(opened, request, target);
-                            return search.run()
+                            return search.run(signs)
                                     .doOnNext(answer -> search.unfinished()
                                             .ifPresent(cover -> unfinished.offer(repository, cover)));
                         })));

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -17,6 +17,8 @@ import reactor.core.publisher.Mono;
 
 /** Finds out whether a backup needs a segment, or proves that it existed. Such a segment may be lost, but it is not absent. */
 final class BackupNeeds {
+    private static final int AT_ONCE = 8;
+
     private final Repository repository;
     private final SystemIdentifier system;
     private final WalSegmentSize size;
@@ -46,10 +48,11 @@ final class BackupNeeds {
                 .filter(name -> ObjectNames.parse(name)
                         .filter(parsed -> parsed instanceof CatalogName.Manifest)
                         .isPresent())
-                .transform(inTurn(
+                .transform(sideBySideInOrder(
                         name -> header(name)
                                 .filter(header -> needs(header, segment))
                                 .map(header -> name),
+                        AT_ONCE,
                         1))
                 .next();
     }

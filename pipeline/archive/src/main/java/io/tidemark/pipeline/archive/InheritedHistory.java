@@ -29,10 +29,9 @@ import reactor.core.publisher.Mono;
 record InheritedHistory(ObjectName object, String text) {
     /** Emits the file; nothing if no later timeline has it, or if two of them disagree about it. */
     static Mono<InheritedHistory> of(SealedObjects objects, SystemIdentifier system, TimelineId timeline) {
-        return objects.names(ObjectNames.walPrefix(system))
+        return StoredHistory.objectsAfter(objects, system, timeline)
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .ofType(CatalogName.History.class)
-                .filter(later -> later.timeline().compareTo(timeline) > 0)
                 .transform(inTurn(
                         later -> objects.smallFile(later.objectName(), TimelineHistory.MAX_BYTES, facts -> {})
                                 .flatMap(content -> Mono.justOrEmpty(StoredHistory.parse(later.timeline(), content)

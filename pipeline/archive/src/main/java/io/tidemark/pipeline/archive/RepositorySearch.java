@@ -75,10 +75,11 @@ final class RepositorySearch implements WalFileReader.Receiver {
      * Returns whether the file was found, is absent, or is missing although later files are there. Fails if the repository
      * cannot be read, or if the file is damaged there.
      */
-    Mono<Answer> run() {
+    Mono<Answer> run(AbsenceProof.Signs signs) {
         return deliverIfFound()
-                .switchIfEmpty(Mono.defer(() ->
-                        new AbsenceProof(repository, origin.system(), origin.segmentSize(), request, streamed).run()))
+                .switchIfEmpty(Mono.defer(
+                        () -> new AbsenceProof(repository, origin.system(), origin.segmentSize(), request, streamed)
+                                .run(signs)))
                 .flatMap(answer -> answer instanceof Answer.InDoubt
                         ? deliverInherited().defaultIfEmpty(answer)
                         : Mono.just(answer));

@@ -55,7 +55,12 @@ final class StandbyRound {
                 request,
                 repository -> watched(
                                 repository,
-                                questions.ask(watch.limited(repository, keyLimit), request, target, unfinished))
+                                questions.ask(
+                                        watch.limited(repository, keyLimit),
+                                        request,
+                                        target,
+                                        unfinished,
+                                        AbsenceProof.Signs.IN_THE_WAL))
                         .defaultIfEmpty(new Answer.Absent()))));
     }
 

@@ -270,7 +270,7 @@ public final class WalFetcher {
         UnfinishedSegment unfinished = new UnfinishedSegment(questions, new OwnWal(questions, settings.deadline()));
         Function<FoundFile, Mono<Void>> target = found -> delivery.write(found, request, admission);
         return questions
-                .askAll(request, repository -> questions.ask(repository, request, target, unfinished))
+                .askAll(request, repository -> questions.ask(repository, request, target, unfinished, AbsenceProof.Signs.ALL))
                 .flatMap(answer -> answer instanceof Answer.Absent
                         ? unfinished.deliver(request, target).defaultIfEmpty(answer)
                         : Mono.just(answer));

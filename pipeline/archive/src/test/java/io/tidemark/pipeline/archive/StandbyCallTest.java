@@ -11,6 +11,7 @@ import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyState;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.Facts;
@@ -25,6 +26,7 @@ import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.StoredObject;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +37,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,6 +59,7 @@ final class StandbyCallTest {
     private final TdeServer server = TdeServer.basic();
     private final MadeWal wal = MadeWal.from(NAME.start(SIZE), SIZE.bytes());
     private final AtomicReference<Mono<Void>> opening = new AtomicReference<>(Mono.empty());
+    private final AtomicInteger listed = new AtomicInteger();
     private ArchiveBench bench;
     private WalRangeTable ranges;
     private Path signal;
@@ -68,7 +72,19 @@ final class StandbyCallTest {
     void runAStandby(@TempDir Path directory) throws IOException {
         bench = server.into(new ArchiveBench(directory.resolve("data"))).followingTimeline(1);
         bench.system = new SystemIdentifier(MadeWal.SYSTEM);
-        bench.probed("a", store, Mono.defer(opening::get).then(Mono.fromSupplier(() -> bench.repository("a", store))));
+        ObjectStore counting = new ForwardingStore(store) {
+            @Override
+            public Flux<StoredObject> list(String prefix) {
+                return list(prefix, "");
+            }
+
+            @Override
+            public Flux<StoredObject> list(String prefix, String after) {
+                return super.list(prefix, after).doOnNext(any -> listed.incrementAndGet());
+            }
+        };
+        bench.probed(
+                "a", counting, Mono.defer(opening::get).then(Mono.fromSupplier(() -> bench.repository("a", counting))));
         ranges = server.freshRange(bench, SEGMENT);
         Files.writeString(bench.data.resolve("postmaster.pid"), "1\n/data\n1000\n\n\n\n\nready\n");
         signal = Files.createFile(bench.data.resolve("standby.signal"));
@@ -96,6 +112,25 @@ final class StandbyCallTest {
         opening.set(Mono.error(new AccessRefused("403", null)));
         assertThat(ask(SEGMENT)).isEqualTo(ABSENT);
         assertThat(bench.told()).containsExactly("TM-ARC-015");
+    }
+
+    @Test
+    void failover_listsNeitherTheOlderWalNorTheBackups() {
+        for (int i = 1; i <= 2000; i++) {
+            store.plant(
+                    ObjectNames.backupHistory(bench.system, NAME.previous(SIZE), i)
+                            .value(),
+                    new byte[1]);
+            store.plant(
+                    ObjectNames.pack(bench.system, BackupLabel.of(Instant.EPOCH, 1), i)
+                            .value(),
+                    new byte[1]);
+        }
+        commit();
+
+        assertThat(ask(SEGMENT)).isInstanceOf(Answer.Found.class);
+        assertThat(ask("00000002.history")).isEqualTo(ABSENT);
+        assertThat(listed).hasValueLessThan(50);
     }
 
     @Test

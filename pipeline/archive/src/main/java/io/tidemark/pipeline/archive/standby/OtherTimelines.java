@@ -5,7 +5,9 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNullElse;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
@@ -36,7 +38,8 @@ public final class OtherTimelines {
             }
         }
         Instant own = requireNonNullElse(state.lastCommit(), Instant.EPOCH);
-        for (LogSpan span : await(log.spans())) {
+        Lsn archived = state.replayed().plus(-log.segmentSize().bytes());
+        for (LogSpan span : await(log.spansFrom(WalSegmentName.of(path.timeline(), archived, log.segmentSize())))) {
             int order = span.timeline().compareTo(path.timeline());
             Instant last = order < 0
                     ? own

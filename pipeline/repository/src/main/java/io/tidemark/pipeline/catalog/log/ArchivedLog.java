@@ -168,6 +168,11 @@ public final class ArchivedLog {
         return new TimelineSpans(objects, index, system, size).extended(archived, streamed, histories);
     }
 
+    /** Returns the spans of a segment's timeline and of the later ones. The WAL before that segment is not listed. */
+    public Mono<List<LogSpan>> spansFrom(WalSegmentName segment) {
+        return new TimelineSpans(objects, index, system, size).from(segment).withStreamed();
+    }
+
     public SealedObjects objects() {
         return objects;
     }

@@ -32,6 +32,7 @@ final class TimelineSpans {
     private final LogIndex index;
     private final SystemIdentifier system;
     private final WalSegmentSize size;
+    private @Nullable WalSegmentName near;
 
     TimelineSpans(SealedObjects objects, LogIndex index, SystemIdentifier system, WalSegmentSize size) {
         this.objects = objects;
@@ -40,9 +41,17 @@ final class TimelineSpans {
         this.size = size;
     }
 
+    /** Leaves out the timelines before that of a segment, and looks for the ends from that segment on, without the index. */
+    TimelineSpans from(WalSegmentName segment) {
+        near = segment;
+        return this;
+    }
+
     /** Returns a span for each timeline that has segments in any form, the lowest timeline first. */
     Flux<LogSpan> spans() {
-        return StoredHistory.timelinesAfter(objects, system, null).transform(inTurn(this::span, 1));
+        return StoredHistory.timelinesAfter(objects, system, null)
+                .filter(timeline -> near == null || timeline.compareTo(near.timeline()) >= 0)
+                .transform(inTurn(this::span, 1));
     }
 
     /** Does the same, and extends each span by the streamed WAL behind it, unless a later timeline has all of that too. */
@@ -86,10 +95,13 @@ final class TimelineSpans {
 
     private Mono<LogSpan> span(TimelineId timeline) {
         String prefix = ObjectNames.walPrefix(system, timeline);
-        Mono<WalSegmentName> last = index.of(timeline)
-                .flatMapMany(contents -> objects.names(
-                        prefix,
-                        LogIndex.lastRun(contents).map(run -> prefix + run).orElse("")))
+        Mono<WalSegmentName> last = (near == null
+                        ? index.of(timeline)
+                                .map(contents -> LogIndex.lastRun(contents)
+                                        .map(run -> prefix + run)
+                                        .orElse(""))
+                        : Mono.just(ObjectNames.runPrefix(system, near.withTimeline(timeline))))
+                .flatMapMany(after -> objects.names(prefix, after))
                 .mapNotNull(this::segment)
                 // Nothing is found if the last segments in the index have expired.
                 .takeLast(1)

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.segments;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -92,6 +93,16 @@ public record StoredHistory(
     public static Flux<TimelineId> timelinesAfter(
             SealedObjects objects, SystemIdentifier system, @Nullable TimelineId after) {
         return next(objects, system, after).expand(timeline -> next(objects, system, timeline));
+    }
+
+    /** Emits the history files of the later timelines, and their second objects. It lists no segments. */
+    public static Flux<ObjectName> objectsAfter(SealedObjects objects, SystemIdentifier system, TimelineId after) {
+        return timelinesAfter(objects, system, after)
+                .transform(inTurn(
+                        later ->
+                                objects.names(ObjectNames.history(system, later).value()),
+                        1))
+                .filter(name -> ObjectNames.parse(name).isPresent());
     }
 
     private static Mono<TimelineId> next(SealedObjects objects, SystemIdentifier system, @Nullable TimelineId after) {
