@@ -211,6 +211,8 @@ final class Restoration {
             countReplaced();
             awaitDone(restoreFiles());
             step("the recovery settings", this::writeOwnFiles);
+            Map<FilePath, byte[]> histories = new StandbyHistories(plan).read();
+            step("the timeline history files", () -> directories.add(histories));
             step("the links", directories::makeLinks);
             step(DIRECTORIES, () -> directories.finish(keys));
             step("global/pg_control", directories::publish);

@@ -40,6 +40,7 @@ final class RestoredDirectories {
     /** The entries of the backup in whose place the old cluster's own are. */
     private final Set<FilePath> replaced = ConcurrentHashMap.newKeySet();
 
+    private final Set<FilePath> added = ConcurrentHashMap.newKeySet();
     private final WritingGate gate = new WritingGate();
     private final Map<Path, SafeDirectory> bases = new ConcurrentHashMap<>();
 
@@ -104,6 +105,17 @@ final class RestoredDirectories {
         }
     }
 
+    /** Writes files that the backup may lack. One that is kept of the old cluster stays. */
+    void add(Map<FilePath, byte[]> files) throws IOException {
+        for (Map.Entry<FilePath, byte[]> file : files.entrySet()) {
+            if (!kept.has(file.getKey()) && !plan.survey().ownHistories().contains(file.getKey())) {
+                Places.Spot spot = plan.places().spot(file.getKey());
+                at(spot.base()).replace(spot.path(), file.getValue());
+                added.add(file.getKey());
+            }
+        }
+    }
+
     void replaced(FilePath entry) {
         replaced.add(entry);
     }
@@ -161,6 +173,9 @@ final class RestoredDirectories {
      */
     private void requireOnlyOurs(Path directory, @Nullable FilePath path, int written) throws IOException {
         long planned = written
+                + added.stream()
+                        .filter(one -> path != null && one.isDirectlyBelow(path))
+                        .count()
                 - replaced.stream()
                         .filter(one -> path == null ? one.isAtTop() : one.isDirectlyBelow(path))
                         .count();

@@ -51,6 +51,7 @@ public final class ManifestSurvey {
     private final Map<FilePath, Path> configurationLinks = new HashMap<>();
     private final Map<FilePath, Integer> entries = new HashMap<>();
     private final SortedSet<WalSegmentName> ownWal = new TreeSet<>();
+    private final Set<FilePath> ownHistories = new HashSet<>();
     private final List<FilePath> leftOut = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
     private final List<ManifestLine.StoredFile> configuration = new ArrayList<>();
@@ -130,6 +131,10 @@ public final class ManifestSurvey {
     /** The WAL segments that lie in the backup itself. */
     public SortedSet<WalSegmentName> ownWal() {
         return ownWal;
+    }
+
+    public Set<FilePath> ownHistories() {
+        return ownHistories;
     }
 
     /**
@@ -375,6 +380,9 @@ public final class ManifestSurvey {
                 damaged.add(file.path() + " "
                         + RestoredPaths.blocks(file.checksums().bad()));
             }
+        }
+        if (file.path().isDirectlyBelow(RestoredPaths.WAL) && file.path().name().endsWith(".history")) {
+            ownHistories.add(file.path());
         }
         if (RestoredPaths.isSegmentInWal(file.path())) {
             WalSegmentName segment = WalSegmentName.parse(file.path().name());

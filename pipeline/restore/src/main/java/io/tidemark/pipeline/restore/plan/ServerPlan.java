@@ -211,7 +211,7 @@ final class ServerPlan {
      * @param stop see {@link #forkInOwnFile}
      */
     private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories, @Nullable Lsn stop) {
-        // A standby gets the last WAL from its primary.
+        // A standby gets the last WAL from its primary. It lives for years, so it names no repository.
         boolean isStandby = request.destination().standby() != null;
         Lsn streamed = isStandby ? null : draft.wal().streamedEnd();
         // Without a target, only archive-get can notice that the WAL up to the branch point is gone.
@@ -221,7 +221,7 @@ final class ServerPlan {
                 ? restoreCommand.textWithoutWalOf(
                         draft.path().timeline(), repositories, draft.branch().chosen())
                 : restoreCommand.text(
-                        repositories,
+                        isStandby ? List.of() : repositories,
                         draft.completeThrough(),
                         needed,
                         draft.branch().chosen());

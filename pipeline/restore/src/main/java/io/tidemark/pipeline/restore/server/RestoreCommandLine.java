@@ -33,7 +33,7 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
     /**
      * Returns the command.
      *
-     * @param repositories the repositories that have the WAL of the plan. Only these are asked
+     * @param repositories the repositories that have the WAL of the plan. Only these are asked. Empty for all configured ones
      * @param through the last segment of the plan. archive-get reports an error if one before it is missing. Null if recovery
      *     needs no WAL from a repository
      * @param streamed where the WAL behind that segment ends, which was streamed or is cut at a branch point; null if there is none
