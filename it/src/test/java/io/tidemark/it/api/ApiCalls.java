@@ -4,7 +4,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.tidemark.pipeline.api.BackupOptions;
 import io.tidemark.pipeline.api.Cluster;
 import io.tidemark.pipeline.api.FinishedRestore;
+import io.tidemark.pipeline.api.ListedBackup;
 import io.tidemark.pipeline.api.Progress;
+import io.tidemark.pipeline.api.RestoreObjection;
 import io.tidemark.pipeline.api.RestoreOptions;
 import io.tidemark.pipeline.api.Status;
 import io.tidemark.pipeline.api.StoredBackup;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +44,8 @@ public final class ApiCalls {
             case "two" ->
                 Mono.when(copy(options, args[2]), copy(TidemarkOptions.of(Path.of(args[3])), args[4]))
                         .block();
+            case "restores" -> restores(args);
+            case "upkeep" -> upkeep(options);
             case "cancel" -> cancel(options, args[2]);
             case "wal" -> wal(options.withSetting("cluster.prod.data-directory", args[2]), args[3]);
             default -> throw new IllegalArgumentException(args[0]);
@@ -156,6 +161,66 @@ public final class ApiCalls {
                         .ofType(FinishedRestore.class)
                         .single()
                         .thenReturn("restored")));
+    }
+
+    /** Each three arguments are a configuration, a directory, and the options that the command would get. */
+    private static void restores(String[] args) {
+        for (int i = 1; i < args.length; i += 3) {
+            RestoreOptions options = like(args[i + 2], RestoreOptions.into(Path.of(args[i + 1])));
+            System.out.println(with(
+                            TidemarkOptions.of(Path.of(args[i])),
+                            cluster -> cluster.restore(options).then(Mono.just("restored")))
+                    .onErrorResume(
+                            TidemarkFailure.class,
+                            failure -> Mono.just(failure.kind() + " "
+                                    + failure.objection().map(Enum::name).orElse("")))
+                    .block());
+        }
+    }
+
+    private static RestoreOptions like(String words, RestoreOptions plain) {
+        RestoreOptions options = plain;
+        for (String word : words.split(" ")) {
+            String[] parts = word.split("=");
+            options = switch (parts[0]) {
+                case "--latest" -> options;
+                case "--time" -> options.toTime(Instant.parse(parts[1]));
+                case "--repository" -> options.fromRepository(parts[1]);
+                case "--same-cluster" -> options.asSameCluster();
+                case "--trust-saved" -> options.trustingSavedRepositories();
+                case "--despite-notice" -> options.despite(RestoreObjection.REPOSITORY_LEFT);
+                default -> throw new IllegalArgumentException(word);
+            };
+        }
+        return options;
+    }
+
+    private static void upkeep(TidemarkOptions options) {
+        show(with(
+                options,
+                cluster -> cluster.backup(BACKUP)
+                        .ofType(Progress.class)
+                        .next()
+                        .flatMap(first -> backup(cluster)
+                                .thenReturn(first.bytes() == first.totalBytes() ? "complete at once" : "stored"))));
+        show(with(
+                options,
+                cluster -> backup(cluster)
+                        .thenMany(cluster.backups())
+                        .map(ListedBackup::full)
+                        .collectList()));
+        show(with(
+                options,
+                cluster -> cluster.verify()
+                        .map(one -> one.repository() + " " + (one.objects() > 0) + " " + one.damage())
+                        .single()));
+        TidemarkOptions one = options.withSetting("cluster.prod.retention.keep-last", "1");
+        show(with(
+                one, cluster -> cluster.planExpiry().thenMany(cluster.backups()).count()));
+        show(with(
+                one,
+                cluster -> cluster.expire().map(done -> done.expired().size()).single()));
+        show(with(one, cluster -> cluster.backups().count()));
     }
 
     private static void wal(TidemarkOptions options, String segment) {

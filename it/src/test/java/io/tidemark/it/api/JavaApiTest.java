@@ -87,6 +87,14 @@ final class JavaApiTest {
     }
 
     @Test
+    void backupRightAfterACancelledOne_isStored_andBackupsAreListedVerifiedAndExpired() throws Exception {
+        PostgresServer server = start(cluster, ledger);
+
+        assertThat(programs.call("upkeep", programs.configuration(server)).lines())
+                .containsExactly("stored", "[true, false]", "local true []", "2", "1", "1");
+    }
+
+    @Test
     void walFile_isArchivedAndFetched_andFailuresHaveAKind() throws Exception {
         PostgresServer server = start(cluster.withKeys(cluster.keys() + "daemon: { start: never }\n"), ledger);
         new Standby(cluster, server).set("archive_command", "");

@@ -1,5 +1,7 @@
 package io.tidemark.it.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.it.child.ProcessSearch;
@@ -475,6 +477,13 @@ public final class Cluster implements AutoCloseable {
         }
         warnings.read(verb, outcome.said());
         return outcome;
+    }
+
+    /** Runs a command that must end with this exit code, and returns its output. */
+    public String fails(int code, String verb, String... arguments) {
+        Programs.Outcome outcome = product.run(verb, arguments);
+        assertThat(outcome.exit()).as(outcome.said()).isEqualTo(code);
+        return outcome.said();
     }
 
     /** Makes a server that archives, in the directory {@code data}, but does not start it. */

@@ -109,4 +109,18 @@ public record PgTde(Path installation) {
                                 cluster.newFile("client-alice.key", kms, "client-alice.key"),
                                 cluster.newFile("ca.crt", kms, "ca.crt")));
     }
+
+    /** Returns the words after {@code kmip} that destroy a key at the server of {@link #addProvider}. */
+    public static List<String> destruction(String key, Cluster cluster, KmsServer kms, PostgresServer primary) {
+        String set = "--set=keys.provider.kms.kmip.";
+        return List.of(
+                "destroy",
+                "--name=" + key,
+                "--yes",
+                "--set=cluster.prod.connection=" + cluster.connection(primary),
+                set + "hosts.0=" + kms.host() + ":" + kms.port(),
+                set + "certificate=" + cluster.newFile(key + "-admin.crt", kms, "client-alice.crt"),
+                set + "key=" + cluster.newFile(key + "-admin.key", kms, "client-alice.key"),
+                set + "trust=" + cluster.newFile(key + "-ca.crt", kms, "ca.crt"));
+    }
 }

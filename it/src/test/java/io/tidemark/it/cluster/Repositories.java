@@ -133,7 +133,7 @@ public final class Repositories {
     /** Returns whether the keyset encrypts this object. Fails for a name that Tidemark never writes. */
     public static boolean isSealed(ObjectName name) {
         if (name.value().startsWith(ObjectNames.SPARES)) {
-            return false;
+            return name.value().startsWith(ObjectNames.SPARES + "backup/");
         }
         assertThat(ObjectNames.parse(name))
                 .as("a name that Tidemark writes: " + name)

@@ -121,6 +121,20 @@ final class HistoryTest {
         });
     }
 
+    /** With pg_tde, the principal keys are at a key server. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfLongSteps")
+    void whatTidemarkLetsGo_isNeededByNoRestoreAndNoCrash(long seed) throws Exception {
+        brief.run(seed, Layout.drawn(Histories.random(seed)).withServers(), history -> {
+            GivingUp givingUp = new GivingUp(history);
+            givingUp.rotateTwice();
+            history.drawSteps(3);
+            givingUp.moveRepository();
+            givingUp.destroyKeys();
+            history.drawSteps(1);
+        });
+    }
+
     static LongStream seedsOfLostHosts() {
         return AskedSeeds.or("1-" + Effort.scaled(1, 50));
     }

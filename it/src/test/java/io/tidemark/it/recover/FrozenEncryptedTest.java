@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,29 @@ final class FrozenEncryptedTest {
         return Files.readAllLines(HOME.resolve(name + ".sha256")).stream()
                 .map(line -> line.split(" +", 2))
                 .collect(Collectors.toMap(words -> words[1], words -> words[0]));
+    }
+
+    @Test
+    void keyFilesOfTheFullBackup_comeBackFromTheirSpares() throws IOException {
+        Path root = directory.resolve("repository/frozen");
+        assertThat(Python.run(List.of("cp", "-R", HOME + "/spare", root.toString()))
+                        .code())
+                .isZero();
+        Path spares = root.resolve("spare/backup/20261228T135002Z-b66112");
+        List<Path> originals;
+        try (Stream<Path> all = Files.walk(spares)) {
+            originals = all.filter(Files::isRegularFile)
+                    .map(spare -> root.resolve(spares.relativize(spare)))
+                    .toList();
+        }
+        for (Path original : originals) {
+            Files.delete(original);
+        }
+
+        tidemark("init", "--without-recovery-key");
+
+        assertThat(originals).isNotEmpty().allMatch(Files::exists);
+        tidemark("verify");
     }
 
     private void tidemark(String... words) {

@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.ObjectStore;
 import java.io.IOException;
@@ -309,6 +310,18 @@ final class ArchitectureTest {
     }
 
     @Test
+    void refusalsForSafety_areMadeByOperations() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.tidemark.pipeline.cli..", "io.tidemark.pipeline.api")
+                .should()
+                .callConstructorWhere(DescribedPredicate.describe(
+                        "it refuses for safety", call -> call.getTargetOwner().isEquivalentTo(RefusedForSafety.class)))
+                .because("a guard in a command does not protect the Java API or the daemon")
+                .check(ALL);
+    }
+
+    @Test
     void javaApi_isSmall_andShowsNoInternalType() {
         List<JavaClass> api = ALL.stream()
                 .filter(type -> type.getPackageName().equals("io.tidemark.pipeline.api")
@@ -386,7 +399,7 @@ final class ArchitectureTest {
                     && type.isRecord()
                     && type.getModifiers().contains(JavaModifier.PUBLIC)
                     && !type.getName().contains(".SettingType$")
-                    && !type.getSimpleName().equals("Line")
+                    && !Set.of("Line", "SettingOrigin").contains(type.getSimpleName())
                     && !type.getSimpleName().endsWith("Configuration");
             for (JavaField component : settings ? type.getFields() : Set.<JavaField>of()) {
                 if (component.getModifiers().contains(JavaModifier.STATIC)) {

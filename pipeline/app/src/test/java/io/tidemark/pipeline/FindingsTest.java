@@ -142,6 +142,7 @@ final class FindingsTest {
             }
             case REHEARSAL_FAILED -> rehearsed(0, null);
             case REHEARSAL_OLD, BACKUP_OLD -> later = Duration.ofDays(4000);
+            case REPOSITORY_LEFT -> cluster.must("leave", "spare");
             case REPOSITORY_UNREADABLE -> ScratchDirectory.delete(root);
             case REPOSITORY_REFUSES ->
                 RecordedCluster.write(cluster.directory.resolve("spare/prod/index/check"), new byte[1]);

@@ -33,7 +33,12 @@ public final class BackupOptions {
 
     BackupOperation.Options ofOperation() {
         return new BackupOperation.Options(
-                kind, null, BackupParts.Rivals.RESPECTED, "", BackupOperation.Afterwards.EXPIRE);
+                kind,
+                null,
+                BackupParts.Rivals.RESPECTED,
+                "",
+                BackupOperation.Afterwards.EXPIRE,
+                /* despiteNotice= */ false);
     }
 
     OnlineBackup.Request request(BackupDefaults configured) {

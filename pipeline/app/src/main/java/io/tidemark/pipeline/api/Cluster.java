@@ -6,27 +6,32 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
+import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.OpenedRepositories;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
+import io.tidemark.pipeline.engine.operation.restore.GuardedRestore;
+import io.tidemark.pipeline.engine.operation.upkeep.ExpiryVerdict;
+import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.host.TemporaryDirectory;
+import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.restore.Restore;
-import io.tidemark.pipeline.restore.plan.PatroniSigns;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.start.HostNeeds;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +69,7 @@ public final class Cluster {
         return running.run(
                         hints,
                         none -> awaitDone(new WalOperations(walSite, settings)
-                                .archiver(origin(), WalOperations.Reach.ALL)
+                                .archiver(Origin.of(settings), WalOperations.Reach.ALL)
                                 .push(file)))
                 .then();
     }
@@ -77,7 +82,7 @@ public final class Cluster {
      */
     public Mono<Boolean> fetch(String name, Path destination) {
         return value(() -> {
-            Origin origin = origin();
+            Origin origin = Origin.of(settings);
             WalFileName file = WalFileName.parse(name)
                     .orElseThrow(() -> new UsageError("'" + name + "' is not the name of a WAL file"));
             Answer answer = await(new WalOperations(walSite, settings)
@@ -96,22 +101,13 @@ public final class Cluster {
         });
     }
 
-    private Origin origin() {
-        Path directory = settings.dataDirectory();
-        if (directory == null) {
-            throw new UsageError(
-                    "cluster " + name() + " has no data directory, which WAL files belong to",
-                    "set cluster." + name() + ".data-directory");
-        }
-        return Origin.find(directory, directory);
-    }
-
     /**
      * Backs up the running server, and then applies the retention policy. Emits {@link Progress}, and last the {@link StoredBackup}. If the backup has
      * found bad blocks or damaged keys, it is stored, and the flux fails after that event. The next backup continues a cancelled one.
      */
     public Flux<BackupEvent> backup(BackupOptions options) {
         return running.run(hints, events -> {
+            running.awaitCancelled();
             Map<String, String> leftOut = new LinkedHashMap<>();
             try (OpenedRepositories opened = OpenedRepositories.open(
                     site, settings, (repository, why) -> leftOut.put(repository, SystemWords.of(why)))) {
@@ -130,8 +126,9 @@ public final class Cluster {
     /** Plans a restore, and writes nothing: {@code restore --dry-run}. */
     public Mono<PlannedRestore> planRestore(RestoreOptions options) {
         return value(() -> {
-            try (RestoreOperation operation = restoring(options)) {
-                return PlannedRestore.of(plan(operation, options), hints);
+            ProgramAnswers answers = new ProgramAnswers(options, hints);
+            try (GuardedRestore restore = restoring(options, answers)) {
+                return answers.shown(restore.plan(RunMode.DRY_RUN).plan());
             }
         });
     }
@@ -142,38 +139,87 @@ public final class Cluster {
      */
     public Flux<RestoreEvent> restore(RestoreOptions options) {
         return running.run(hints, events -> {
-            try (RestoreOperation operation = restoring(options)) {
-                RestorePlan plan = plan(operation, options);
-                events.next(PlannedRestore.of(plan, hints));
-                Restore.Done done = operation.run(
-                        plan, new ProgressEvents(events), other -> events.next(PlannedRestore.of(other, hints)));
-                String start =
-                        new StartCommand(plan.request().destination().config().debian()).of(done.plan());
+            ProgramAnswers answers = new ProgramAnswers(options, hints);
+            try (GuardedRestore restore = restoring(options, answers)) {
+                GuardedRestore.Planned planned = restore.plan(RunMode.APPLY);
+                events.next(answers.shown(planned.plan()));
+                Restore.Done done =
+                        restore.run(planned, new ProgressEvents(events), other -> events.next(answers.shown(other)));
+                String start = new StartCommand(
+                                done.plan().request().destination().config().debian())
+                        .of(done.plan());
                 events.next(new FinishedRestore(
-                        PlannedRestore.of(done.plan(), hints), start, PlannedRestore.texts(done.remarks(), hints)));
+                        answers.shown(done.plan()), start, PlannedRestore.texts(done.remarks(), hints)));
             }
         });
     }
 
-    private RestoreOperation restoring(RestoreOptions options) {
-        return new RestoreOperation(site, settings, options.repositories(), null, List.of());
-    }
-
-    private RestorePlan plan(RestoreOperation operation, RestoreOptions options) {
+    private GuardedRestore restoring(RestoreOptions options, ProgramAnswers answers) {
         ServerPrograms programs = new ServerPrograms(
                 settings.rehearsal().programs(),
                 settings.dataDirectory(),
                 site.engine().environment().getOrDefault("PATH", ""));
-        RestorePlan plan = HostNeeds.noted(operation.plan(options.request()), programs, site.cpu());
-        plan.requireValidDatabases();
-        PatroniSigns.requireTargetSafe(plan);
-        return plan;
+        return new GuardedRestore(site, name(), options.order(programs), answers);
+    }
+
+    /** Lists the complete backups that have not expired, the oldest first, and once for each repository. Fails if a repository cannot be read. */
+    public Flux<ListedBackup> backups() {
+        return running.run(hints, events -> {
+            for (RepositorySettings one : repositories()) {
+                try (Repository repository = await(site.open(settings, one))) {
+                    ListedBackup.in(repository).forEach(events::next);
+                }
+            }
+        });
+    }
+
+    /** Reads all backups and WAL back, as {@code verify} does. Emits a result for each repository, and then fails if one is damaged. */
+    public Flux<VerifiedRepository> verify() {
+        return running.run(hints, events -> {
+            List<VerifyOperation.Verified> all = new VerifyOperation(site, settings)
+                    .run(
+                            repositories(),
+                            VerifyOperation.Options.allSince(null),
+                            io.tidemark.pipeline.event.Progress.silent());
+            all.stream()
+                    .filter(one -> one.failure() == null)
+                    .map(VerifiedRepository::of)
+                    .forEach(events::next);
+            RuntimeException fault = VerifyOperation.fault(all);
+            if (fault != null) {
+                throw fault;
+            }
+        });
+    }
+
+    /** Applies the retention policy, as {@code expire} does. Emits a result for each repository that has rules. */
+    public Flux<ExpiredBackups> expire() {
+        return expire(RunMode.APPLY);
+    }
+
+    /** Says what {@link #expire()} would do, and changes nothing. */
+    public Flux<ExpiredBackups> planExpiry() {
+        return expire(RunMode.DRY_RUN);
+    }
+
+    private Flux<ExpiredBackups> expire(RunMode mode) {
+        return running.run(hints, events -> {
+            List<ExpiryReport> reports = new ArrayList<>();
+            new ExpireOperation(site, settings).applyRules(repositories(), mode, report -> {
+                reports.add(report);
+                events.next(ExpiredBackups.of(report));
+            });
+            ExpiryVerdict.requireDone(reports);
+        });
+    }
+
+    private List<RepositorySettings> repositories() {
+        return site.configuration().repositories(List.of());
     }
 
     /** Reads the recovery windows and the findings from the repositories, and from {@code pg_wal} if that is on this host. */
     public Mono<Status> status() {
-        return value(() -> Status.read(
-                new InfoOperation(site, settings, site.configuration().repositories(List.of())), hints));
+        return value(() -> Status.read(new InfoOperation(site, settings, repositories()), hints));
     }
 
     private <T> Mono<T> value(Supplier<T> steps) {

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Note;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a restore will do. Its backup, its WAL and its keys have been found.
@@ -17,7 +18,7 @@ import java.util.List;
 public record PlannedRestore(
         Path directory, String repository, String backup, long timeline, long bytes, long walBytes, List<String> notes)
         implements RestoreEvent {
-    static PlannedRestore of(RestorePlan plan, ClusterHints hints) {
+    static PlannedRestore of(RestorePlan plan, List<String> warnings, ClusterHints hints) {
         return new PlannedRestore(
                 plan.directory(),
                 plan.source().name(),
@@ -25,7 +26,8 @@ public record PlannedRestore(
                 plan.draft().path().timeline().number(),
                 plan.bytes(),
                 plan.walBytes(),
-                texts(plan.notes(), hints));
+                Stream.concat(warnings.stream().map(hints::in), texts(plan.notes(), hints).stream())
+                        .toList());
     }
 
     static List<String> texts(List<Note> notes, ClusterHints hints) {

@@ -28,7 +28,7 @@ final class ProgressEvents implements io.tidemark.pipeline.event.Progress {
         if (done.addAndGet(bytes) >= due && events.areWanted() && isEmitting.compareAndSet(false, true)) {
             long now = done.get();
             due = now + Math.max(LEAST_STEP_BYTES, expected / MOST_STEPS);
-            events.next(new Progress(now, Math.max(now, expected)));
+            events.next(new Progress(now, expected == 0 ? 0 : Math.max(now, expected)));
             isEmitting.set(false);
         }
     }

@@ -3,17 +3,21 @@ package io.tidemark.pipeline.api;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.engine.operation.restore.RestoreOrder;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.start.ServerPrograms;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -23,16 +27,22 @@ import java.util.function.UnaryOperator;
  */
 public final class RestoreOptions {
     private final Supplier<RestoreRequest> request;
-    private final List<String> repositories;
+    private final RestoreOrder.Sources sources;
+    private final Set<RestoreObjection> accepted;
 
-    private RestoreOptions(Supplier<RestoreRequest> request, List<String> repositories) {
+    private RestoreOptions(
+            Supplier<RestoreRequest> request, RestoreOrder.Sources sources, Set<RestoreObjection> accepted) {
         this.request = request;
-        this.repositories = repositories;
+        this.sources = sources;
+        this.accepted = accepted;
     }
 
     /** @param directory the new data directory, which must be absent or empty */
     public static RestoreOptions into(Path directory) {
-        return new RestoreOptions(() -> RestoreRequest.latest(directory.toAbsolutePath()), List.of());
+        return new RestoreOptions(
+                () -> RestoreRequest.latest(directory.toAbsolutePath()),
+                new RestoreOrder.Sources(List.of(), null, RestoreOrder.Saved.UNDECIDED),
+                Set.of());
     }
 
     /** Recovers all commits up to and including this moment. */
@@ -61,7 +71,20 @@ public final class RestoreOptions {
 
     /** Reads only this repository, instead of the one with the newest WAL. */
     public RestoreOptions fromRepository(String name) {
-        return new RestoreOptions(request, List.of(name));
+        return new RestoreOptions(request, new RestoreOrder.Sources(List.of(name), null, sources.saved()), accepted);
+    }
+
+    /** Also asks the repositories that the newest backup names, as {@code --trust-saved yes} does. Any node of the cluster can forge their addresses. */
+    public RestoreOptions trustingSavedRepositories() {
+        return new RestoreOptions(
+                request, new RestoreOrder.Sources(sources.repositories(), null, RestoreOrder.Saved.TRUSTED), accepted);
+    }
+
+    /** Lets the restore go on despite an objection, which becomes a note of its plan. */
+    public RestoreOptions despite(RestoreObjection objection) {
+        Set<RestoreObjection> more = EnumSet.of(objection);
+        more.addAll(accepted);
+        return new RestoreOptions(request, sources, more);
     }
 
     /** Moves a tablespace, as {@code --tablespace-map} does. */
@@ -101,18 +124,19 @@ public final class RestoreOptions {
     }
 
     private RestoreOptions with(UnaryOperator<RestoreRequest> change) {
-        return new RestoreOptions(() -> change.apply(request.get()), repositories);
+        return new RestoreOptions(() -> change.apply(request.get()), sources, accepted);
     }
 
-    RestoreRequest request() {
+    RestoreOrder order(ServerPrograms programs) {
         try {
-            return request.get();
+            return new RestoreOrder(
+                    request.get(), sources, null, "", List.of(), programs, null, /* takesOver= */ false);
         } catch (IllegalArgumentException wrong) {
             throw new UsageError("RestoreOptions: " + wrong.getMessage(), wrong);
         }
     }
 
-    List<String> repositories() {
-        return repositories;
+    boolean accepts(RestoreObjection objection) {
+        return accepted.contains(objection);
     }
 }

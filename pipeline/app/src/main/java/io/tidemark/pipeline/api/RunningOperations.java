@@ -62,6 +62,11 @@ final class RunningOperations {
         }
     }
 
+    /** Blocks until cancelled operations have cleaned up. A cancelled backup holds its lock until then. */
+    void awaitCancelled() {
+        Await.settle(CLEAN_UP);
+    }
+
     /** Blocks until they have cleaned up. */
     void cancelAll() {
         running.dispose();

@@ -12,6 +12,7 @@ public final class TidemarkFailure extends RuntimeException {
 
     private final Kind kind;
     private final @Nullable String hint;
+    private final @Nullable RestoreObjection objection;
 
     /** The kinds are those of the commands' exit codes, which docs/reference/exit-codes.md explains. */
     public enum Kind {
@@ -27,13 +28,19 @@ public final class TidemarkFailure extends RuntimeException {
         BUG
     }
 
-    private TidemarkFailure(Kind kind, String message, @Nullable String hint, Throwable cause) {
+    private TidemarkFailure(
+            Kind kind, String message, @Nullable String hint, @Nullable RestoreObjection objection, Throwable cause) {
         super(message, cause);
         this.kind = kind;
         this.hint = hint;
+        this.objection = objection;
     }
 
     static TidemarkFailure of(Throwable failure, ClusterHints hints) {
+        return failure instanceof TidemarkFailure ours ? ours : of(failure, hints, null);
+    }
+
+    static TidemarkFailure of(Throwable failure, ClusterHints hints, @Nullable RestoreObjection objection) {
         Finding.Shown shown = Finding.failed("", failure).shown(hints);
         return new TidemarkFailure(
                 FailureKinds.of(failure)
@@ -41,6 +48,7 @@ public final class TidemarkFailure extends RuntimeException {
                         .orElse(Kind.BUG),
                 shown.found(),
                 shown.hint(),
+                objection,
                 failure);
     }
 
@@ -51,6 +59,11 @@ public final class TidemarkFailure extends RuntimeException {
     /** Returns what a person can do about it. */
     public Optional<String> hint() {
         return Optional.ofNullable(hint);
+    }
+
+    /** Returns what {@link RestoreOptions#despite} would have to accept; empty for all other failures. */
+    public Optional<RestoreObjection> objection() {
+        return Optional.ofNullable(objection);
     }
 
     /** Stack traces show this text, so it has the hint too. */

@@ -100,7 +100,7 @@ final class ReportCommand implements Verb {
                             ? context.configuration().clusters().values()
                             : List.of(context.cluster()));
             return context.effective().lines().stream()
-                    .filter(line -> !line.origin().equals("default"))
+                    .filter(line -> line.origin().isGiven())
                     .map(WithoutSecrets::setting)
                     .toList();
         });

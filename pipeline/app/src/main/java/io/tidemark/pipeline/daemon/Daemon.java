@@ -107,10 +107,10 @@ public final class Daemon {
      * This changes the whole process, so call it only in a process that does nothing else.
      */
     public void obeySignals() {
-        boolean all = Signals.handle("TERM", () -> end("SIGTERM"))
-                && Signals.handle("INT", () -> end("SIGINT"))
-                && Signals.handle("HUP", this::readAgain);
-        if (!all) {
+        // A shell starts its background jobs with SIGINT ignored, and nobody misses it there.
+        Signals.handle("INT", () -> end("SIGINT"));
+        boolean reloads = Signals.handle("HUP", this::readAgain);
+        if (!Signals.handle("TERM", () -> end("SIGTERM")) || !reloads) {
             events.report(Event.of(DaemonEvent.NO_SIGNALS));
         }
     }

@@ -14,8 +14,10 @@ final class DaemonEvent {
             "TM-DMN-004", Severity.ERROR, "the configuration cannot be used: the daemon keeps the previous one");
     static final EventKind SERVICE_MANAGER_NOT_TOLD =
             new EventKind("TM-DMN-005", Severity.WARN, "the daemon could not report its state to systemd");
-    static final EventKind NO_SIGNALS =
-            new EventKind("TM-DMN-006", Severity.WARN, "this Java cannot handle signals: SIGHUP ends the daemon");
+    static final EventKind NO_SIGNALS = new EventKind(
+            "TM-DMN-006",
+            Severity.WARN,
+            "SIGHUP cannot make the daemon reload: it is ignored, as under nohup, or this Java handles no signals");
     static final EventKind STARTED =
             new EventKind("TM-DMN-007", Severity.DEBUG, "a daemon was started in the background");
     static final EventKind NOT_STARTED =

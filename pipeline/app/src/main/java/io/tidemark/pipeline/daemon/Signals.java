@@ -16,7 +16,8 @@ final class Signals {
      * Runs the action for each signal of this name, on a separate thread, in place of Java's own reaction.
      *
      * @param name without SIG
-     * @return whether this Java supports it
+     * @return false if this Java cannot do that, or if the process was started with the signal ignored, as {@code nohup} does. Java then
+     *     leaves it ignored
      */
     static boolean handle(String name, Runnable action) {
         try {
@@ -24,9 +25,9 @@ final class Signals {
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             InvocationHandler reaction = (proxy, method, arguments) -> reaction(proxy, method, arguments, action);
             Object proxy = Proxy.newProxyInstance(handler.getClassLoader(), new Class<?>[] {handler}, reaction);
-            signal.getMethod("handle", signal, handler)
+            Object before = signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
-            return true;
+            return !handler.getField("SIG_IGN").get(null).equals(before);
         } catch (ReflectiveOperationException | RuntimeException notHere) {
             return false;
         }

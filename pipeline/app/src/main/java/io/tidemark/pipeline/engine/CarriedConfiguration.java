@@ -5,8 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * another one then.
  */
 final class CarriedConfiguration {
-    private static final Pattern FILE_AND_LINE = Pattern.compile("(/.*):[0-9]+", Pattern.DOTALL);
 
     private CarriedConfiguration() {}
 
@@ -27,7 +24,7 @@ final class CarriedConfiguration {
             words.add(file);
         });
         for (EffectiveConfiguration.Line line : effective.lines()) {
-            if (line.origin().equals("--set") || line.origin().startsWith("environment ")) {
+            if (line.origin().isOption() || line.origin().isEnvironment()) {
                 words.add("--set");
                 words.add(line.key() + "=" + line.value());
             }
@@ -40,9 +37,7 @@ final class CarriedConfiguration {
             return Optional.of(namedFile.toString());
         }
         return effective.lines().stream()
-                .map(line -> FILE_AND_LINE.matcher(line.origin()))
-                .filter(Matcher::matches)
-                .map(matcher -> matcher.group(1))
+                .flatMap(line -> line.origin().inFile().stream())
                 .findFirst();
     }
 }

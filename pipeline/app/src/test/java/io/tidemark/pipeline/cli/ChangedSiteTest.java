@@ -31,7 +31,8 @@ final class ChangedSiteTest {
         site.run(8, "leave main");
         site.run(0, "init --set repository.second.directory=second");
         site.run(0, "config set repository.second.directory=second");
-        assertThat(site.run(8, "leave main").err()).contains("lacks backup");
+        assertThat(site.run(8, "leave main").err())
+                .contains("only repository \"main\"", "(backup 20261226T073239Z-903c61)");
         site.run(0, "copy --to second");
         assertThat(site.run(0, "leave main --note ticket-4711").out()).contains("unset", "repository.main");
         site.run(0, "restore --to copy --dry-run");

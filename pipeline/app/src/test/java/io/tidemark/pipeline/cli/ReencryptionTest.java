@@ -58,7 +58,8 @@ final class ReencryptionTest {
     }
 
     private void requireSameFiles(String label) throws IOException {
-        assertThat(site.restored("new.yaml", label)).isEqualTo(site.restored("tidemark.yaml", label));
+        assertThat(site.restored("new.yaml", label))
+                .isEqualTo(site.restored("tidemark.yaml", label + " --despite-notice"));
     }
 
     private static JsonObject system(Ended info) {
@@ -71,11 +72,13 @@ final class ReencryptionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"d375eec", "1568e9f", "63d54a3"})
-    void wholeHistory_restoresAsBefore_withItsTimes_andTheSourceIsUntouched(String release) throws IOException {
+    void wholeHistory_restoresAsBefore_withItsTimes_andTheSourceOnlyGetsANotice(String release) throws IOException {
         install(release);
         String source = ReleasedRepository.digest(directory.resolve("main"));
 
         assertThat(reencrypt(0, "--finish").out()).contains("Tidemark recovery sheet", "root: ", "--full");
+
+        Files.delete(site.object("main", "/keys/notice"));
 
         assertThat(ReleasedRepository.digest(directory.resolve("main"))).isEqualTo(source);
         assertThat(site.objects("new", "/index/(?!sheet/)")).isEmpty();
@@ -251,7 +254,8 @@ final class ReencryptionTest {
         configure(yaml -> yaml.replace("repository:\n", "repository:\n  other: { directory: " + far + " }\n"));
         Files.delete(site.object("main", LAST_SEGMENT));
 
-        assertThat(reencrypt(8, "--finish" + second).err()).contains("lacks WAL " + LAST_SEGMENT, "copy --to main");
+        assertThat(reencrypt(8, "--finish" + second).err())
+                .contains("lacks the commits from WAL " + LAST_SEGMENT, "copy --to main");
         inNew(6, "info --repository other");
         site.run(0, "copy --to main" + second);
         reencrypt(0, "--finish" + second);
@@ -264,7 +268,9 @@ final class ReencryptionTest {
     void export_hasOneBackupWithItsOwnWal_andItsKeyOpensNothingInTheSource() throws IOException {
         install("63d54a3");
 
-        assertThat(reencrypt(0, "--backup " + THIRD).out()).contains("exported", "recovery sheet");
+        assertThat(reencrypt(0, "--backup " + THIRD).out())
+                .contains("exported", "give this page to its receiver", "tidemark restore --config /dev/null")
+                .doesNotContain("every host");
 
         assertThat(site.objects("new", "/backup/"))
                 .allMatch(object -> object.toString().contains(THIRD));

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.PostgresFailed;
@@ -53,6 +54,17 @@ public record Origin(Path directory, SystemIdentifier system, WalSegmentSize seg
                     "set cluster.<name>.data-directory, or run the command where PostgreSQL runs it");
         }
         return configured;
+    }
+
+    /** Reads the configured data directory. A person or a program may stand in any other one, so the working directory does not count. */
+    public static Origin of(ClusterSettings cluster) {
+        Path directory = cluster.dataDirectory();
+        if (directory == null) {
+            throw new UsageError(
+                    "cluster " + cluster.name() + " has no data directory in the configuration",
+                    "set cluster." + cluster.name() + ".data-directory");
+        }
+        return read(directory);
     }
 
     static Origin read(Path directory) {

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
 import io.tidemark.pipeline.archive.standby.StandbyState;
+import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
@@ -141,11 +142,24 @@ final class StandbyLag {
                                 why -> unread > 0 ? Mono.empty() : Mono.just(unreadable(repository, why))));
     }
 
+    Mono<String> notice() {
+        return LeavingNotice.ofAll(questions.required().stream()
+                .map(repository -> watched(
+                                repository,
+                                repository.store().flatMap(store -> LeavingNotice.in(repository.name(), store)))
+                        .onErrorComplete(Exception.class)
+                        .flatMap(unread -> watched(
+                                        repository,
+                                        watch.limited(repository, keyLimit).use(LeavingNotice::in))
+                                .onErrorReturn(Exception.class, unread)))
+                .toList());
+    }
+
     private static Lack unreadable(ConfiguredRepository repository, Throwable why) {
         return Lack.unknown("repository \"" + repository.name() + "\" cannot be read: " + SystemWords.of(why));
     }
 
-    private Mono<Lack> watched(ConfiguredRepository repository, Mono<Lack> search) {
+    private <T> Mono<T> watched(ConfiguredRepository repository, Mono<T> search) {
         return watch.during(repository, search).timeout(questions.deadline(), questions.files());
     }
 

@@ -1,13 +1,11 @@
 package io.tidemark.pipeline.archive;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -18,15 +16,10 @@ import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
-import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.RmgrId;
-import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.RecordTime;
 import io.tidemark.pipeline.wal.rmgr.XactData;
@@ -35,7 +28,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +40,7 @@ final class UnstoredCommits {
 
     private final Origin origin;
     private final WalSegmentSize size;
-    private final OwnWal own;
+    private final LocalLog log;
     private final Scheduler files;
     private final TimelinePath path;
 
@@ -56,32 +48,8 @@ final class UnstoredCommits {
         this.origin = origin;
         this.size = origin.segmentSize();
         this.files = files;
-        this.own = new OwnWal(origin, server, PATIENCE, files);
-        LocalHistories histories = LocalHistories.in(origin.directory());
-        TimelineId checkpointed = control().timeline();
-        // After a promotion, pg_control names the old timeline until the first checkpoint has ended.
-        this.path = TimelinePath.of(histories.after(checkpointed).stream()
-                .filter(this::hasBegunHere)
-                .max(Comparator.comparing(TimelineHistory::timeline))
-                .or(() -> histories.sound(checkpointed))
-                .orElse(TimelineHistory.none(checkpointed)));
-    }
-
-    private PgControl control() {
-        return origin.control()
-                .orElseThrow(() ->
-                        new PostgresFailed("this version cannot read the WAL of PostgreSQL " + origin.postgres()));
-    }
-
-    private boolean hasBegunHere(TimelineHistory history) {
-        return history.ancestors().stream()
-                .reduce((older, newer) -> newer)
-                .filter(parent -> has(WalSegmentName.of(history.timeline(), parent.end(), size)))
-                .isPresent();
-    }
-
-    private boolean has(WalSegmentName segment) {
-        return awaitOptional(own.file(segment)).isPresent();
+        this.log = new LocalLog(origin, server, files);
+        this.path = log.path();
     }
 
     /** See {@link WalFetcher#oldestUnstored}. */
@@ -94,10 +62,10 @@ final class UnstoredCommits {
                 .flatMap(one -> one.getValue().flatMap(window -> reached(one.getKey(), window)).or(() -> done).stream())
                 .max(Lsn::compareTo)
                 .orElseThrow(() -> new StoreFailed("no required repository says how much WAL it has"));
-        if (has(path.segmentAt(stored, size))) {
+        if (log.has(path.segmentAt(stored, size))) {
             return firstCommitAfter(stored);
         }
-        if (!stored.isBefore(control().redo())) {
+        if (!stored.isBefore(log.control().redo())) {
             return Optional.empty();
         }
         // The server has removed that WAL. Its commits are later than the last one that can be restored.
@@ -148,28 +116,17 @@ final class UnstoredCommits {
     }
 
     private Optional<Instant> firstCommitAfter(Lsn stored) {
-        Lsn checkpoint = control().checkpoint();
-        // The record may begin in the segment before.
-        WalSegmentName before = path.segmentAt(stored.plus(-1), size);
-        WalSegmentName segment = has(before) ? before : path.segmentAt(stored, size);
         List<Instant> commits = new ArrayList<>();
-        WalReader reader = new WalReader(segment, path.history(), record -> {
-            if (commits.isEmpty()
-                    && record.end().isAfter(stored)
-                    && record.resourceManager().equals(RmgrId.XACT)
-                    && MainData.of(record) instanceof XactData.Commit) {
-                RecordTime.of(record).ifPresent(commits::add);
-            }
-        });
-        for (;
-                commits.isEmpty() && reader.end().isEmpty() && has(segment);
-                segment = path.segmentAt(segment.end(size), size)) {
-            awaitDone(Buffers.each(own.plaintext(segment), buffer -> reader.feed(buffer.nioBuffer())));
-        }
-        Lsn end = reader.finish().at();
-        if (commits.isEmpty() && end.isBefore(checkpoint)) {
-            throw new PostgresFailed("the WAL in pg_wal cannot be read beyond " + end);
-        }
+        log.read(
+                stored,
+                record -> {
+                    if (commits.isEmpty()
+                            && record.resourceManager().equals(RmgrId.XACT)
+                            && MainData.of(record) instanceof XactData.Commit) {
+                        RecordTime.of(record).ifPresent(commits::add);
+                    }
+                },
+                () -> !commits.isEmpty());
         return commits.stream().findFirst();
     }
 }

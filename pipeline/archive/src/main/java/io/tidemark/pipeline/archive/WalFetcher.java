@@ -16,6 +16,7 @@ import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
+import io.tidemark.pipeline.tde.replay.KeyChange;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -225,6 +226,11 @@ public final class WalFetcher {
         return lag().elsewhere(state, known);
     }
 
+    /** Emits the notice if the cluster has left all required repositories. One that does not answer has none. */
+    public Mono<String> notice() {
+        return lag().notice();
+    }
+
     private StandbyLag lag() {
         return new StandbyLag(questions, standby, Duration.ZERO, OutageWatch.FOR_A_KEY);
     }
@@ -245,6 +251,11 @@ public final class WalFetcher {
                 ? Mono.empty()
                 : sequential(() -> Duration.between(
                         new UnstoredCommits(origin, server, files).oldest(all).orElse(now), now));
+    }
+
+    /** Returns the changes of pg_tde's keys in the server's WAL that is not archived yet, or that it would replay after a crash. Blocks. */
+    public List<KeyChange> localKeyChanges() throws IOException {
+        return new LocalLog(origin, server, files).keyChanges();
     }
 
     private boolean isLeftOut(FetchRequest request) {
@@ -270,7 +281,9 @@ public final class WalFetcher {
         UnfinishedSegment unfinished = new UnfinishedSegment(questions, new OwnWal(questions, settings.deadline()));
         Function<FoundFile, Mono<Void>> target = found -> delivery.write(found, request, admission);
         return questions
-                .askAll(request, repository -> questions.ask(repository, request, target, unfinished, AbsenceProof.Signs.ALL))
+                .askAll(
+                        request,
+                        repository -> questions.ask(repository, request, target, unfinished, AbsenceProof.Signs.ALL))
                 .flatMap(answer -> answer instanceof Answer.Absent
                         ? unfinished.deliver(request, target).defaultIfEmpty(answer)
                         : Mono.just(answer));

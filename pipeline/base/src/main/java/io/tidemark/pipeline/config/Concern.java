@@ -26,6 +26,7 @@ public enum Concern {
     REHEARSAL_OLD("rehearsal", Seen.BY_ALL, "no restore was rehearsed for too long", "rehearse"),
     SHEET_OLD("sheet", Seen.BY_ASKING, "the last recovery sheet is out of date", "sheet"),
     REPOSITORY_UNREADABLE("store", Seen.BY_ALL, "the repository cannot be read", "check"),
+    REPOSITORY_LEFT("store", Seen.BY_ALL, "the cluster has left this repository", "info"),
     REPOSITORY_REFUSES("store", Seen.BY_ASKING, "the repository takes no files", "check"),
     REPOSITORY_FULL("space", Seen.BY_ALL, "the disk of the repository is full", "expire"),
     REPOSITORY_DAMAGED("closure", Seen.BY_ALL, "objects that a restore needs are corrupt or missing", "verify"),

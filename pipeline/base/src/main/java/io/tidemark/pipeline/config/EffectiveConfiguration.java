@@ -22,9 +22,8 @@ public record EffectiveConfiguration(Configuration configuration, List<Line> lin
      * One setting that is in force.
      *
      * @param value as written, or the default
-     * @param origin file and line, environment variable, option, or {@code default}
      */
-    public record Line(String key, String value, String origin) {
+    public record Line(String key, String value, SettingOrigin origin) {
         /**
          * Returns the value for display. Text that looks like a key, written by mistake where a name or a path belongs, is left
          * out.

@@ -98,11 +98,12 @@ public record HealthProbe(
                 .map(one -> one.through(opened.objects()))
                 .toList();
         Outlook outlook = Outlook.of(
-                opened.objects(),
-                systems,
-                Probe.known(local).orElse(null),
-                clock.instant(),
-                any -> new BadRecordSearch());
+                        opened.objects(),
+                        systems,
+                        Probe.known(local).orElse(null),
+                        clock.instant(),
+                        any -> new BadRecordSearch())
+                .withNoticeOf(opened);
         RecoveryWindow first = outlook.window();
         if (first != null && first.gaps() > 0) {
             // A listing that runs while segments are stored may show a new one without an older one.

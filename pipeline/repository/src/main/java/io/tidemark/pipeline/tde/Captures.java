@@ -180,6 +180,14 @@ public final class Captures {
         return keys.relations().isEmpty() && keys.wal().ranges().stream().allMatch(range -> range.key() == null);
     }
 
+    /** Stores only the internal keys of a capture, which are lent. */
+    public Mono<Void> putKeys(Repository repository, CaptureName name, InternalKeys keys) {
+        return putKeys(
+                (object, body) -> once(repository, object, body),
+                new CatalogName.CaptureKeys(system, node, name),
+                keys);
+    }
+
     private Mono<Void> putKeys(Destination into, CatalogName name, InternalKeys keys) {
         return Mono.using(
                 () -> new KeyText(keys),

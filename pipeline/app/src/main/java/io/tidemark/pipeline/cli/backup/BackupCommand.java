@@ -107,6 +107,11 @@ public final class BackupCommand implements Verb {
                     "Begin even if another host is marked as taking a backup of this cluster. Only for a host that is gone.")
     boolean force;
 
+    @Option(
+            names = "--despite-notice",
+            description = "Back up although the cluster has left all required repositories.")
+    boolean despiteNotice;
+
     @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
@@ -144,7 +149,8 @@ public final class BackupCommand implements Verb {
                             null,
                             force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED,
                             note == null ? "" : note,
-                            afterwards));
+                            afterwards,
+                            despiteNotice));
             OnlineBackup.Request request = asked(context.configuration().backup());
             List<String> names = opened.all().stream().map(Repository::name).toList();
             if (!dryRun) {

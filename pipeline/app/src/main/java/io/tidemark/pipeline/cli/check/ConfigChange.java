@@ -10,9 +10,9 @@ import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.operation.loss.SettingsChange;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
-import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ShownCommand;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ abstract class ConfigChange implements Verb {
                 ConfigurationReader.readFile(path.toString(), Map.of(), context.workingDirectory());
         EffectiveConfiguration after = read(context, changed(context, file), List.of());
         Optional<EffectiveConfiguration> before = validOrEmpty(context, file);
-        before.ifPresent(old -> requireUsable(context, old.configuration(), after));
+        before.ifPresent(old -> requireUsable(context, old, after));
         if (!dryRun) {
             ChangedConfiguration.replace(file, after.file());
         }
@@ -59,9 +59,9 @@ abstract class ConfigChange implements Verb {
         now.stream().filter(line -> !old.contains(line)).forEach(line -> out.println(Printable.of("+ " + line)));
         after.remarks().forEach(context.console()::remark);
         after.lines().stream()
-                .filter(line -> line.origin().startsWith("environment "))
+                .filter(line -> line.origin().isEnvironment())
                 .forEach(line -> context.console()
-                        .remark(line.key() + " comes from the " + line.origin() + ", which wins over the file"));
+                        .remark(line.key() + " comes from the " + line.origin().text() + ", which wins over the file"));
         out.println(
                 dryRun
                         ? "Nothing was written."
@@ -69,14 +69,11 @@ abstract class ConfigChange implements Verb {
         return ExitCode.DONE;
     }
 
-    /** The next archive_command reads the file, so a valid change can still stop archiving. */
-    private static void requireUsable(CommandContext context, Configuration before, EffectiveConfiguration after) {
+    private static void requireUsable(
+            CommandContext context, EffectiveConfiguration old, EffectiveConfiguration after) {
+        Configuration before = old.configuration();
         Configuration now = after.configuration();
-        if (now.repositories().isEmpty() && !before.repositories().isEmpty()) {
-            throw new RefusedForSafety(
-                    "no repository would be left, and archiving would stop",
-                    "add the new one first: docs/operate/repositories.md");
-        }
+        new SettingsChange(context.site(), old, now).requireArchivingGoesOn();
         for (String cluster : now.clusters().keySet()) {
             if (!before.clusters().isEmpty() && !before.clusters().containsKey(cluster)) {
                 throw new UsageError(
@@ -104,7 +101,7 @@ abstract class ConfigChange implements Verb {
 
     private static List<String> lines(EffectiveConfiguration configuration) {
         return configuration.lines().stream()
-                .filter(line -> !line.origin().equals("default"))
+                .filter(line -> line.origin().isGiven())
                 .map(line -> line.key() + ": " + line.shown())
                 .toList();
     }
@@ -138,7 +135,7 @@ abstract class ConfigChange implements Verb {
             // The reader makes relative paths absolute, and lists of values with commas.
             Map<String, String> values = new LinkedHashMap<>();
             readWith(context, text, set).lines().stream()
-                    .filter(line -> line.origin().equals("--set"))
+                    .filter(line -> line.origin().isOption())
                     .forEach(line -> values.put(line.key(), line.value()));
             return ConfigurationEdit.with(text, values);
         }

@@ -49,7 +49,8 @@ public final class ConfigCommand {
             Output out = context.console().out();
             if (json) {
                 out.json(new Result(context.effective().lines().stream()
-                        .map(line -> new Setting(line.key(), line.shown(), line.origin()))
+                        .map(line -> new Setting(
+                                line.key(), line.shown(), line.origin().text()))
                         .toList()));
             } else {
                 context.effective().lines().forEach(line -> out.println(text(line)));
@@ -59,7 +60,7 @@ public final class ConfigCommand {
 
         private String text(EffectiveConfiguration.Line line) {
             String setting = line.key() + ": " + Printable.of(line.shown());
-            return origin ? setting + "    # " + Printable.of(line.origin()) : setting;
+            return origin ? setting + "    # " + Printable.of(line.origin().text()) : setting;
         }
 
         private record Result(List<Setting> settings) {}

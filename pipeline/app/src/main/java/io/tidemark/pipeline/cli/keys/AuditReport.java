@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.engine.operation.loss.KeyNeed;
 import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
@@ -30,10 +31,11 @@ public record AuditReport(
         String location,
         @Json.Inline @Nullable Failed failed,
         List<OfSystem> systems,
-        @Json.IfPresent @Nullable KeyHistory history) {
+        @Json.IfPresent @Nullable KeyHistory history,
+        @Json.IfPresent @Nullable List<KeyNeed> objections) {
     record Failed(@Message String error, int exitCode) {}
 
-    static AuditReport of(AuditedRepository audited, @Nullable KeyName name) {
+    static AuditReport of(AuditedRepository audited, @Nullable KeyName name, List<KeyNeed> needs) {
         Throwable failure = audited.failure();
         return new AuditReport(
                 audited.repository().name(),
@@ -43,8 +45,9 @@ public record AuditReport(
                         : new Failed(
                                 String.valueOf(failure.getMessage()),
                                 ExitCode.of(failure).number()),
-                all(audited.systems(), system -> OfSystem.of(system, name)),
-                audited.history());
+                all(audited.systems(), system -> OfSystem.of(system, name, needs)),
+                audited.history(),
+                name == null ? null : needs);
     }
 
     record OfSystem(
@@ -56,7 +59,7 @@ public record AuditReport(
             List<OfChange> keyChanges,
             @Message List<String> notKnown,
             @Json.IfPresent @Nullable Destroying destroying) {
-        static OfSystem of(AuditedSystem system, @Nullable KeyName name) {
+        static OfSystem of(AuditedSystem system, @Nullable KeyName name, List<KeyNeed> needs) {
             return new OfSystem(
                     system.system(),
                     system.needsPrincipalKeys(),
@@ -65,7 +68,7 @@ public record AuditReport(
                     all(system.wal(), OfWal::of),
                     all(system.changes(), OfChange::of),
                     system.doubts(),
-                    name == null ? null : Destroying.of(Destruction.of(system, name), name));
+                    name == null ? null : Destroying.of(Destruction.of(system, name), name, needs));
         }
     }
 
@@ -186,11 +189,11 @@ public record AuditReport(
             List<InUse> leftOver,
             List<OfRestore> restoresWithOtherKeyOnly,
             @Json.IfPresent @Nullable OfChange standbysNeedUntil) {
-        static Destroying of(Destruction one, KeyName name) {
+        static Destroying of(Destruction one, KeyName name, List<KeyNeed> needs) {
             return new Destroying(
                     name.text(),
                     one.isKnown(),
-                    one.isSafe(),
+                    one.isSafe() && needs.isEmpty(),
                     all(one.keys(), OfKey::of),
                     all(one.backups(), AuditedSystem.Backup::label),
                     one.backups().stream()

@@ -4,14 +4,14 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.operation.loss.KeyNeed;
+import io.tidemark.pipeline.engine.operation.loss.KeyNeeds;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.Destruction;
 import io.tidemark.pipeline.inspect.keys.KeyName;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Shows which keys protect which backups and WAL, when each was made and replaced, and its state at its key server."
                         + " With a principal key of pg_tde, it shows what could not be restored as usual without it, in all configured"
-                        + " clusters: exit code 0 if nothing here needs the key, 8 if something does. Nothing is changed.",
+                        + " clusters: exit code 0 if kmip destroy would allow it, 8 if something needs the key or may need it. Nothing is changed.",
         footer = {
             "tidemark keys audit",
             "tidemark keys audit kms_provider:tde-2025 && echo may go",
@@ -47,31 +47,34 @@ final class KeysAuditCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        Collection<ClusterSettings> clusters = clusters(context);
-        KeyName said = key == null ? null : name(key);
         ProgressLine progress = new ProgressLine(
                 "keys audit", context.console(), context.clock(), context.site().cpu());
-        List<AuditedRepository> looks = progress.shownDuring(() -> clusters.stream()
-                .flatMap(cluster -> context.configuration().repositories(chosen).stream()
-                        .map(repository -> said == null
-                                ? new KeysOperation(context.site(), cluster).auditWithHistory(repository, progress)
-                                : new KeysOperation(context.site(), cluster).audit(repository, progress)))
-                .toList());
-        KeyName name = said == null ? null : said.lookedForIn(systems(looks));
-        if (json) {
-            for (AuditedRepository look : looks) {
-                context.console().with(look::hints).out().json(AuditReport.of(look, name));
-            }
-        } else {
-            new KeysAuditText(looks, name).lines().forEach(context.console().text()::println);
+        if (key == null || context.configuration().clusters().isEmpty()) {
+            KeysOperation keys = new KeysOperation(context.site(), context.cluster());
+            return report(
+                    context,
+                    progress.shownDuring(() -> context.configuration().repositories(chosen).stream()
+                            .map(repository -> keys.auditWithHistory(repository, progress))
+                            .toList()),
+                    key == null ? null : name(key),
+                    List.of());
         }
-        return code(looks, name);
+        KeyName said = name(key);
+        KeyNeeds needs = progress.shownDuring(() -> new KeyNeeds(context.site(), chosen, progress));
+        KeyName name = said.lookedForIn(systems(needs.audits()));
+        return report(context, needs.audits(), name, needs.of(name));
     }
 
-    /** To judge a key, all clusters are searched, because a clone may still use the key of its origin. */
-    private Collection<ClusterSettings> clusters(CommandContext context) {
-        Collection<ClusterSettings> all = context.configuration().clusters().values();
-        return key == null || all.isEmpty() ? List.of(context.cluster()) : all;
+    private ExitCode report(
+            CommandContext context, List<AuditedRepository> looks, @Nullable KeyName name, List<KeyNeed> needs) {
+        if (json) {
+            looks.forEach(look -> context.console().with(look::hints).out().json(AuditReport.of(look, name, needs)));
+        } else {
+            new KeysAuditText(looks, name, needs)
+                    .lines()
+                    .forEach(context.console().text()::println);
+        }
+        return code(looks, name, needs);
     }
 
     private static List<AuditedSystem> systems(List<AuditedRepository> looks) {
@@ -86,11 +89,13 @@ final class KeysAuditCommand implements Verb {
     }
 
     /** Returns the exit code. If something needs the key, the answer is known, even if other things could not be read. */
-    static ExitCode code(List<AuditedRepository> looks, @Nullable KeyName name) {
+    static ExitCode code(List<AuditedRepository> looks, @Nullable KeyName name, List<KeyNeed> needs) {
         List<AuditedSystem> systems = systems(looks);
-        if (name != null
-                && systems.stream()
-                        .anyMatch(system -> !Destruction.of(system, name).isSafe())) {
+        if (needs.stream().anyMatch(need -> need.kind() != KeyNeed.Kind.UNKNOWN)
+                || name != null
+                        && systems.stream()
+                                .anyMatch(
+                                        system -> !Destruction.of(system, name).isSafe())) {
             return ExitCode.REFUSED;
         }
         ExitCode worst = ExitCode.DONE;
@@ -108,6 +113,6 @@ final class KeysAuditCommand implements Verb {
             // The name is unknown, perhaps misspelt. This must not look like "safe to destroy".
             return ExitCode.USAGE;
         }
-        return worst;
+        return worst == ExitCode.DONE && !needs.isEmpty() ? ExitCode.REFUSED : worst;
     }
 }

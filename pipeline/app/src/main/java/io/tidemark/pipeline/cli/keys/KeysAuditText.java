@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.engine.operation.loss.KeyNeed;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
@@ -31,9 +32,11 @@ public final class KeysAuditText {
 
     private final List<AuditedRepository> looks;
     private final @Nullable KeyName name;
+    private final List<KeyNeed> needs;
 
     /** @param name of the key that the user wants to destroy; null for a report on all keys */
-    KeysAuditText(List<AuditedRepository> looks, @Nullable KeyName name) {
+    KeysAuditText(List<AuditedRepository> looks, @Nullable KeyName name, List<KeyNeed> needs) {
+        this.needs = needs;
         this.looks = looks;
         this.name = name;
     }
@@ -67,6 +70,8 @@ public final class KeysAuditText {
         }
         if (name != null) {
             lines.add("");
+            needs.forEach(need -> lines.add(
+                    (need.kind() == KeyNeed.Kind.UNKNOWN ? "NOT KNOWN " : "NEEDED    ") + Printable.of(need.text())));
             lines.add(verdict(name));
         }
         return lines;
@@ -102,7 +107,7 @@ public final class KeysAuditText {
         nodes.forEach((node, captures) -> lines.add("    captures  " + text(node, captures)));
         system.uses().distinct().forEach(key -> lines.add("    key       " + described(key)));
         for (Backup backup : system.backups()) {
-            lines.add("    backup    " + backup.label() + "  " + needs(system.needed(backup)));
+            lines.add("    backup    " + backup.label() + "  " + needs(system, backup));
             keysOf(system, backup).forEach(line -> lines.add("      " + line));
         }
         system.wal().forEach(stretch -> lines.add("    WAL       " + text(stretch)));
@@ -133,7 +138,7 @@ public final class KeysAuditText {
             if (backup.captures().isEmpty()) {
                 continue;
             }
-            lines.add("  pg_tde      " + needs(ofOneBackup.needed(backup)));
+            lines.add("  pg_tde      " + needs(ofOneBackup, backup));
             keysOf(ofOneBackup, backup).forEach(line -> lines.add("  " + line));
         }
         ofOneBackup.doubts().forEach(doubt -> lines.add("  NOT KNOWN   " + Printable.of(doubt)));
@@ -153,8 +158,15 @@ public final class KeysAuditText {
         return lines;
     }
 
-    private static String needs(List<PrincipalKeyUse> keys) {
-        return keys.isEmpty() ? "needs no principal key" : "NEEDS " + names(keys);
+    /** A restore with the origin's own keys asks for them, even if the repository key alone reads the backup. */
+    private static String needs(AuditedSystem system, Backup backup) {
+        List<PrincipalKeyUse> always = system.needed(backup);
+        if (!always.isEmpty()) {
+            return "NEEDS " + names(always);
+        }
+        return backup.principals().isEmpty()
+                ? "needs no principal key"
+                : "a restore needs " + names(backup.principals()) + ", or --principal-key";
     }
 
     private static String text(LoggedChange change) {
@@ -169,7 +181,7 @@ public final class KeysAuditText {
                 + switch (stretch.reading()) {
                     case PLAIN -> ": needs no principal key";
                     case KEPT_KEYS -> ": still encrypted, needs no principal key";
-                    case PRINCIPAL_KEY -> ": still encrypted, " + needs(stretch.keys());
+                    case PRINCIPAL_KEY -> ": still encrypted, NEEDS " + names(stretch.keys());
                     case UNKNOWN -> ": still encrypted, NOT KNOWN which key it needs";
                 };
     }
@@ -225,11 +237,15 @@ public final class KeysAuditText {
 
     private String verdict(KeyName key) {
         String quoted = "\"" + Printable.of(key.text()) + "\"";
-        return switch (KeysAuditCommand.code(looks, key)) {
+        return switch (KeysAuditCommand.code(looks, key, needs)) {
             case DONE ->
                 "nothing here prevents destroying " + quoted
                         + ", once every standby has replayed the last change of keys";
-            case REFUSED -> "do NOT destroy " + quoted + ": it is needed, see above";
+            case REFUSED ->
+                "do NOT destroy " + quoted
+                        + (needs.isEmpty() || needs.get(0).kind() != KeyNeed.Kind.UNKNOWN
+                                ? ": it is needed, see above"
+                                : ": it may be needed; " + KeyNeed.Kind.UNKNOWN.remedy());
             case USAGE -> "nothing here names a principal key " + quoted + "; `tidemark keys audit` lists them";
             default -> "do NOT destroy " + quoted + ": not everything could be read, see above";
         };

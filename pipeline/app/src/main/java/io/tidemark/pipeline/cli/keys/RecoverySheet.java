@@ -15,6 +15,7 @@ import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.RecipientKey;
 import io.tidemark.pipeline.maintenance.init.InitReport;
+import io.tidemark.pipeline.maintenance.reencrypt.ReencryptionReport;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +111,45 @@ public final class RecoverySheet {
         return lines;
     }
 
+    /** Returns the page for the receiver of an export, who has nothing of the site. */
+    public static List<String> ofExport(
+            InitReport report, ReencryptionReport.Export export, EffectiveConfiguration configuration) {
+        List<String> lines = new ArrayList<>(List.of(
+                "Tidemark export: give this page to its receiver. It changes nothing on the cluster's own hosts.",
+                "",
+                "backup        " + export.backup() + " of cluster " + report.cluster(),
+                "server        PostgreSQL " + export.postgres() + (export.encrypted() ? " with pg_tde" : ""),
+                "root          " + report.root()));
+        report.recipients().forEach(recipient -> lines.add("recipient     " + describe(recipient)));
+        List<String> settings = new ArrayList<>(List.of("cluster." + report.cluster() + ".root=" + report.root()));
+        settings.addAll(settingsOf(report.repositories().get(0).name(), configuration));
+        String options = "--to /PATH/DATA --immediate --start";
+        if (export.encrypted() && export.needs().isEmpty()) {
+            options += " --principal-key keyring:exported --create-principal-key"
+                    + (export.keepsInternalKeys() ? "" : " --new-internal-keys");
+            settings.add("keys.provider.keyring.file=/PATH/keyring");
+        }
+        lines.addAll(
+                List.of(
+                        "",
+                        "Install Tidemark and that server. Correct the repository's place if it has moved. Then, as PostgreSQL's user:"));
+        lines.addAll(command(options, settings));
+        if (report.recipients().stream().noneMatch(RecoveryRecipient.class::isInstance)) {
+            // Without a recovery key, the receiver needs one of the recipients' own keys.
+            lines.set(
+                    lines.size() - 1,
+                    "   "
+                            + configuration.lines().stream()
+                                    .filter(line -> line.origin().isGiven()
+                                            && line.key().matches("keys\\.(provider|recipients)\\..*"))
+                                    .map(line ->
+                                            " --set " + Printable.of(ShellWord.of(line.key() + "=" + line.shown())))
+                                    .collect(Collectors.joining()));
+        }
+        lines.add("Send the key on another way than the export.");
+        return lines;
+    }
+
     /** Returns the lines that ask for the root in the configuration. */
     public static List<String> rootLines(InitReport report) {
         return List.of(
@@ -189,7 +230,7 @@ public final class RecoverySheet {
     private static List<String> ciphers(EffectiveConfiguration configuration) {
         return configuration.lines().stream()
                 .filter(line ->
-                        line.key().startsWith("keys.tde.") && !line.origin().equals("default"))
+                        line.key().startsWith("keys.tde.") && line.origin().isGiven())
                 .map(line -> line.key() + "=" + line.value())
                 .toList();
     }
@@ -233,8 +274,7 @@ public final class RecoverySheet {
     static List<String> settingsOf(String repository, EffectiveConfiguration configuration) {
         List<String> settings = new ArrayList<>();
         configuration.lines().stream()
-                .filter(line ->
-                        !line.origin().equals("default") && line.key().startsWith("repository." + repository + "."))
+                .filter(line -> line.origin().isGiven() && line.key().startsWith("repository." + repository + "."))
                 .forEach(line -> {
                     if (PLACE.matcher(line.key()).matches()) {
                         settings.add(line.key() + "=" + line.value());

@@ -23,7 +23,7 @@ final class SheetKeyServices {
     static List<String> of(EffectiveConfiguration configuration, @Nullable Path data) {
         List<String> lines = new ArrayList<>();
         configuration.lines().stream()
-                .filter(line -> !line.origin().equals("default")
+                .filter(line -> line.origin().isGiven()
                         && OF_A_SERVICE.matcher(line.key()).matches())
                 .forEach(line -> lines.add("KMS           " + line.key() + "=" + line.shown()));
         if (data != null && Files.isDirectory(data.resolve(TdeFiles.DIRECTORY))) {

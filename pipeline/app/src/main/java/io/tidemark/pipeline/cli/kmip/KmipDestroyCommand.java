@@ -3,9 +3,6 @@ package io.tidemark.pipeline.cli.kmip;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.operation.upkeep.PrincipalKeyNeeds;
-import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
-import java.util.EnumSet;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,12 +28,6 @@ final class KmipDestroyCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return ending.run(
-                context,
-                "kmip destroy",
-                "destroyed",
-                CONSEQUENCES,
-                EnumSet.allOf(PrincipalKeyNeeds.Kind.class),
-                KeyLifecycle::destroy);
+        return ending.run(context, "kmip destroy", "destroyed", CONSEQUENCES, null);
     }
 }

@@ -5,20 +5,14 @@ import static io.tidemark.pipeline.control.Await.await;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.engine.operation.upkeep.PrincipalKeyNeeds;
 import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
-import io.tidemark.pipeline.extras.kmip.RecipientKeys;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.extras.retirement.KeyRetirement;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -57,50 +51,25 @@ final class KmipEnding {
             String command,
             String state,
             List<String> consequences,
-            Set<PrincipalKeyNeeds.Kind> refused,
-            BiFunction<KeyLifecycle, Entry, Optional<Entry>> step) {
+            KeyRetirement.@Nullable Revocation revocation) {
         if (yes && dryRun) {
             throw new UsageError(command + ": either --yes or --dry-run");
         }
         KeyLookup.Choice choice = key.choice(command);
         KmipService service = server.service(context);
         Entry entry = await(new KeyLookup(service).one(choice));
-        RecipientKeys recipients = new RecipientKeys(service, entry, command);
-        recipients.requireNone(context.configuration().keys(), context.site()::kmip);
-        if (!unused) {
-            recipients.requireNotLeftOver();
-        }
-        requireNotNeeded(context, recipients, evenIfNeeded ? Set.of() : refused);
+        ProgressLine progress = new ProgressLine(
+                "keys audit", context.console(), context.clock(), context.site().cpu());
+        KeyRetirement plan = progress.shownDuring(() -> KeyRetirement.plan(
+                context.site(), new KeyRetirement.Request(service, entry, revocation, unused, evenIfNeeded), progress));
+        plan.accepted()
+                .forEach(need -> context.console().err().println("tidemark: warning: " + Printable.of(need.text())));
         KmipChange change = new KmipChange(service.provider(), state, entry, consequences);
-        (yes ? change.done(step.apply(new KeyLifecycle(service), entry)) : change).print(context.console(), json);
+        (yes ? change.done(plan.run()) : change).print(context.console(), json);
         if (!yes && !dryRun) {
             throw new UsageError(
                     "nothing was changed: " + command + " asks first", "add --yes to do what the plan says");
         }
         return ExitCode.DONE;
-    }
-
-    /** Fails for a need of these kinds, and warns of the others. */
-    private static void requireNotNeeded(
-            CommandContext context, RecipientKeys key, Set<PrincipalKeyNeeds.Kind> refused) {
-        ProgressLine progress = new ProgressLine(
-                "keys audit", context.console(), context.clock(), context.site().cpu());
-        List<PrincipalKeyNeeds.Need> needs =
-                progress.shownDuring(() -> PrincipalKeyNeeds.of(context.site(), key::hasName, progress));
-        if (needs.stream().anyMatch(need -> refused.contains(need.kind()))) {
-            throw new RefusedForSafety(
-                    key.command() + " of " + key.key().id() + " is refused: "
-                            + needs.stream().map(PrincipalKeyNeeds.Need::text).collect(Collectors.joining("; ")),
-                    switch (needs.get(0).kind()) {
-                                case LIVE ->
-                                    "a server without its key does not start again: rotate to a new principal key first";
-                                case EARLIER ->
-                                    "wait until those backups have expired; `tidemark keys audit NAME` lists them";
-                                case UNKNOWN ->
-                                    "run this on the primary's host, when its standbys have caught up and all repositories answer";
-                            }
-                            + ". --even-if-needed accepts the loss");
-        }
-        needs.forEach(need -> context.console().err().println("tidemark: warning: " + Printable.of(need.text())));
     }
 }

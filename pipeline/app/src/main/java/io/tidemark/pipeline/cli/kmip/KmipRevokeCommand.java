@@ -4,9 +4,8 @@ import io.tidemark.kmip.message.operation.Revoke;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.operation.upkeep.PrincipalKeyNeeds;
+import io.tidemark.pipeline.extras.retirement.KeyRetirement;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,12 +41,7 @@ final class KmipRevokeCommand implements Verb {
     public ExitCode run(CommandContext context) {
         Revoke.Reason why = KmipWords.parse("--reason", Revoke.Reason.values(), reason == null ? "" : reason);
         return ending.run(
-                context,
-                "kmip revoke",
-                "revoked",
-                consequences(why),
-                Set.of(PrincipalKeyNeeds.Kind.LIVE),
-                (keys, key) -> keys.revoke(key, why, message));
+                context, "kmip revoke", "revoked", consequences(why), new KeyRetirement.Revocation(why, message));
     }
 
     private static List<String> consequences(Revoke.Reason why) {

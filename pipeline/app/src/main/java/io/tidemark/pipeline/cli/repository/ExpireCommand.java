@@ -12,19 +12,14 @@ import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
+import io.tidemark.pipeline.engine.operation.upkeep.ExpiryVerdict;
 import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport.Standing;
-import io.tidemark.pipeline.maintenance.retention.Objection;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,48 +121,12 @@ public final class ExpireCommand implements Verb {
         };
         if (unwanted == null) {
             applyRules(context, expire, repositories, mode, print);
-            return told(reports);
+        } else {
+            expire.run(repositories, label(unwanted), mode, print);
+            new ExpiryVerdict(context.site(), context.cluster()).requireExpired(reports, label(unwanted));
         }
-        expire.run(repositories, label(unwanted), mode, print);
-        requireExpired(context, reports, label(unwanted));
-        return told(reports);
-    }
-
-    private static void requireExpired(CommandContext context, List<ExpiryReport> reports, BackupLabel label) {
-        if (reports.isEmpty()) {
-            throw new UsageError(
-                    "no repository has a complete backup " + label,
-                    "`tidemark info` lists them; `tidemark repair` removes an interrupted one");
-        }
-        for (ExpiryReport report : reports) {
-            for (ExpiryReport.Outcome backup : report.backups()) {
-                if (backup.fate() == ExpiryReport.Fate.KEPT || backup.fate() == ExpiryReport.Fate.BROUGHT_BACK) {
-                    throw new RefusedForSafety(
-                            "backup " + label + " stays in repository \"" + report.repository() + "\": "
-                                    + backup.reasons().get(0),
-                            wayOut(context, report, backup));
-                }
-            }
-        }
-    }
-
-    private static String wayOut(CommandContext context, ExpiryReport report, ExpiryReport.Outcome backup) {
-        if (backup.objection() == Objection.HELD) {
-            return ShownCommand.of("expire", "--release", backup.label()) + " ends the hold";
-        }
-        return backup.objection() == Objection.WINDOW_NEEDS_IT
-                ? shorterWindow(context, report.repository())
-                : "`tidemark backup` takes a newer one";
-    }
-
-    private static String shorterWindow(CommandContext context, String repository) {
-        String ofCluster = "cluster." + context.cluster().name() + ".retention.";
-        RetentionRules own =
-                context.configuration().repositories(List.of(repository)).get(0).retention();
-        String rules = own.isPolicy() ? "repository." + repository + ".retention." : ofCluster;
-        return "see what a shorter window would free, with "
-                + ShownCommand.of("expire", "--dry-run", "--repository", repository)
-                        .and("--set", rules + "window=1d", "--set", ofCluster + "grace=0s");
+        ExpiryVerdict.requireDone(reports);
+        return ExitCode.DONE;
     }
 
     /** The rules alone seldom free anything on a disk that has filled under them. */
@@ -179,7 +138,8 @@ public final class ExpireCommand implements Verb {
                 .filter(space -> space.freeBytes() < Health.LEAST_FREE_BYTES)
                 .ifPresent(space -> context.console()
                         .remark("repository \"" + repository.name() + "\" has only " + Amounts.size(space.freeBytes())
-                                + " free: " + shorterWindow(context, repository.name())
+                                + " free: "
+                                + new ExpiryVerdict(context.site(), context.cluster()).shorterWindow(repository.name())
                                 + "; the steps are in docs/operate/expiry.md"));
     }
 
@@ -189,15 +149,7 @@ public final class ExpireCommand implements Verb {
             List<RepositorySettings> repositories,
             RunMode mode,
             Consumer<ExpiryReport> print) {
-        List<RepositorySettings> ruled = new ArrayList<>();
-        List<RepositorySettings> untouched = new ArrayList<>();
-        for (RepositorySettings repository : repositories) {
-            if (expire.isSet(repository.name())) {
-                ruled.add(repository);
-            } else {
-                expire.runWithoutRules(repository, mode).ifPresentOrElse(print, () -> untouched.add(repository));
-            }
-        }
+        List<RepositorySettings> untouched = expire.applyRules(repositories, mode, print);
         if (untouched.size() == repositories.size()) {
             context.console()
                     .err()
@@ -208,9 +160,11 @@ public final class ExpireCommand implements Verb {
         }
         untouched.forEach(repository -> context.console()
                 .remark("no rule applies to repository \"" + repository.name() + "\", so nothing is deleted there"));
-        expire.run(ruled, null, mode, print);
+
         if (!mode.isDryRun()) {
-            ruled.forEach(repository -> tellIfStillFull(context, repository));
+            repositories.stream()
+                    .filter(repository -> expire.isSet(repository.name()))
+                    .forEach(repository -> tellIfStillFull(context, repository));
         }
     }
 
@@ -237,46 +191,7 @@ public final class ExpireCommand implements Verb {
         } else {
             expire.release(repositories, label, print);
         }
-        return held(reports, label);
-    }
-
-    private static ExitCode held(List<HoldReport> reports, BackupLabel label) {
-        if (reports.isEmpty()) {
-            throw new UsageError("no repository has a backup " + label, "`tidemark info` lists them");
-        }
-        if (reports.stream().allMatch(report -> report.standing() == Standing.REMOVED)) {
-            throw new RefusedForSafety(
-                    "backup " + label + " was removed: its grace period had passed",
-                    "another repository, or another version of the bucket's objects, may still have it");
-        }
-        for (HoldReport report : reports) {
-            if (!report.missing().isEmpty()) {
-                throw new IntegrityFailed(
-                        "backup " + label + " is held, but in repository \"" + report.repository() + "\" it lacks "
-                                + report.missing().get(0),
-                        "`tidemark copy` brings what another repository has");
-            }
-        }
-        return ExitCode.DONE;
-    }
-
-    static ExitCode told(List<ExpiryReport> reports) {
-        for (ExpiryReport report : reports) {
-            if (!report.problems().isEmpty()) {
-                throw new IntegrityFailed(
-                        "repository \"" + report.repository()
-                                + "\" has damage, so not everything that has expired could be removed: "
-                                + report.problems().get(0),
-                        "`tidemark check` says more; `tidemark copy` brings what another repository has");
-            }
-        }
-        long refused = reports.stream().mapToLong(ExpiryReport::refusedCount).sum();
-        if (refused > 0) {
-            throw new StoreFailed(
-                    refused + (refused == 1 ? " object" : " objects") + " could not be deleted: the store refuses",
-                    "expire needs an identity that may delete; a later run deletes locked objects, after their lock has"
-                            + " ended");
-        }
+        ExpiryVerdict.requireHeld(reports, label);
         return ExitCode.DONE;
     }
 

@@ -5,7 +5,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
+import io.tidemark.pipeline.engine.operation.loss.LeaveOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.hint.ShownCommand;
 import java.util.List;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         name = "leave",
         header = "Marks a repository that the cluster is about to stop using.",
         description =
-                "Stores an encrypted notice in a repository, with the addresses of the others. A restore by an old recovery sheet shows it, and asks. Nothing is deleted.",
+                "Stores an encrypted notice in a repository, with the addresses of the others. A restore by an old recovery sheet shows it, and asks. It refuses while only this repository restores some moments. Nothing is deleted.",
         footer = {"tidemark leave old --note 'moved to Frankfurt, ticket 4711'"})
 public final class LeaveCommand implements Verb {
     @Parameters(paramLabel = "REPOSITORY", description = "Its name in the configuration.")
@@ -30,9 +30,14 @@ public final class LeaveCommand implements Verb {
     @Option(names = "--undo", description = "Remove the notice, because the cluster uses the repository again.")
     boolean undo;
 
+    @Option(
+            names = "--accept-loss",
+            description = "Go on although no other repository restores some moments of this one.")
+    boolean acceptLoss;
+
     @Override
     public ExitCode run(CommandContext context) {
-        SheetOperation operation = new SheetOperation(context.site(), context.cluster());
+        LeaveOperation operation = new LeaveOperation(context.site(), context.cluster());
         RepositorySettings repository =
                 context.configuration().repositories(List.of(name)).get(0);
         Output out = context.console().out();
@@ -41,12 +46,15 @@ public final class LeaveCommand implements Verb {
             out.println("repository \"" + name + "\" has no notice now");
             return ExitCode.DONE;
         }
-        out.println(Printable.of("notice      " + operation.leave(repository, note)));
-        if (context.configuration().repositories().size() > 1) {
-            if (context.configuration().clusters().size() > 1) {
-                out.println(
-                        "note        the other clusters of this configuration use the repository too: leave it for each of them first");
-            }
+        LeaveOperation.Left left = operation.leave(new LeaveOperation.Request(repository, note, acceptLoss));
+        out.println(Printable.of("notice      " + left.notice()));
+        left.givenUp().forEach(loss -> out.println("given up    " + loss.what()));
+        left.otherClusters()
+                .forEach(other -> out.println("next        "
+                        + ShownCommand.of("leave", name, "--cluster", other).line()
+                        + "    # this cluster still uses the repository"));
+        if (left.otherClusters().isEmpty()
+                && context.configuration().repositories().size() > 1) {
             out.println("next        "
                     + ShownCommand.of("config", "unset", "repository." + name).line() + "    # on each node");
             out.println("then        " + ShownCommand.of("sheet").line());

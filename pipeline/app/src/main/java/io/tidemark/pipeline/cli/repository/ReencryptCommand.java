@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -40,7 +42,7 @@ import picocli.CommandLine.Spec;
         header = "Copies the whole history, or one backup, into a repository with new keys.",
         description =
                 "Copies all backups and WAL into the empty repositories of a second configuration, with a new root and keyset. It"
-                        + " changes nothing in the old repository, and continues where it stopped. The new one cannot be used before"
+                        + " only adds a notice to the old repository, at the end, and continues where it stopped. The new one cannot be used before"
                         + " --finish. After that, the command compares both, and says whether the old one may be deleted.",
         footer = {
             "tidemark reencrypt --to-config new.yaml             while production archives",
@@ -119,12 +121,13 @@ public final class ReencryptCommand implements Verb {
                 KeysCommand.createMissingKeys(context.with(newSite));
             }
             ProgressLine progress = new ProgressLine("reencrypt", context.console(), context.clock(), site.cpu());
-            ReencryptionReport report = progress.shownDuring(
+            ReencryptOperation.Result result = progress.shownDuring(
                     () -> new ReencryptOperation(site, context.cluster(), newSite).run(request, progress));
+            ReencryptionReport report = result.report();
             if (json) {
-                context.console().out().json(new Result(report, RecoverySheet.json(report.sheet())));
+                context.console().out().json(new Result(result, RecoverySheet.json(report.sheet())));
             } else {
-                print(context, report, newSite);
+                print(context, result, newSite);
             }
             return ended(report);
         } finally {
@@ -152,7 +155,9 @@ public final class ReencryptCommand implements Verb {
         }
     }
 
-    private void print(CommandContext context, ReencryptionReport report, Site newSite) {
+    private void print(CommandContext context, ReencryptOperation.Result result, Site newSite) {
+        ReencryptionReport report = result.report();
+        ReencryptionReport.Export export = report.export();
         Output out = context.console().verbatim().out();
         out.println(
                 switch (report.state()) {
@@ -163,7 +168,11 @@ public final class ReencryptCommand implements Verb {
                         "compared: the new repository has all that "
                                 + (report.problemCount() > 0 ? "can be read in the old one" : "the old one has")
                                 + ", and a full backup of its own";
-                    case EXPORTED -> "exported: the backup restores from the new repository alone";
+                    case EXPORTED ->
+                        requireNonNull(export).needs().isEmpty()
+                                ? "exported: the backup restores from the new repository alone"
+                                : "exported: the backup does NOT restore without pg_tde's principal key "
+                                        + Printable.of(String.join(", ", export.needs()));
                 });
         out.println("  from          " + Printable.of(report.from()));
         out.println("  to            " + Printable.of(report.to()));
@@ -175,17 +184,38 @@ public final class ReencryptCommand implements Verb {
         if (report.problemCount() > SHOWN) {
             out.println("  NOT COPIED    " + (report.problemCount() - SHOWN) + " more; --json lists them");
         }
-        if (report.state() == State.FINISHED || report.state() == State.EXPORTED) {
+        result.withoutNotice()
+                .forEach(why -> out.println("  NO NOTICE     " + Printable.of(why)
+                        + "; an old sheet restores its old data without a warning"));
+        if (export != null) {
+            out.println();
+            RecoverySheet.ofExport(report.sheet(), export, newSite.effective()).forEach(out::println);
+        } else if (report.state() == State.FINISHED) {
             out.println();
             RecoverySheet.print(report.sheet(), context.with(newSite));
             RecoverySheet.rootLines(report.sheet()).forEach(out::println);
         }
-        next(report, newSite.hints(context.cluster().name())).forEach(out::println);
+        if (result.otherClusters().isEmpty() || report.state() == State.UNFINISHED) {
+            next(report, newSite.hints(context.cluster().name())).forEach(out::println);
+        }
+        for (String other : result.otherClusters()) {
+            out.println();
+            out.println("Cluster " + other
+                    + " is NOT RE-ENCRYPTED yet. Keep the old configuration, repository and keys until it is.");
+            out.println(
+                    (newSite.configuration().clusters().containsKey(other)
+                            ? "Run:"
+                            : "Add it to the new configuration, and run:"));
+            out.println("  " + typed().offer(List.of(new OwnCommand.Option("--cluster", other))));
+        }
+    }
+
+    private OwnCommand typed() {
+        return new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
     }
 
     private List<String> next(ReencryptionReport report, ClusterHints ofNew) {
-        OwnCommand own =
-                new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
+
         return switch (report.state()) {
             case UNFINISHED ->
                 report.problemCount() > 0
@@ -193,7 +223,7 @@ public final class ReencryptCommand implements Verb {
                         : List.of(
                                 "",
                                 "Next, stop archiving, receivers and services on all nodes. WAL then waits in pg_wal. Then run:",
-                                "  " + own.offer(List.of(new OwnCommand.Option("--finish", null))));
+                                "  " + typed().offer(List.of(new OwnCommand.Option("--finish", null))));
             case FINISHED ->
                 List.of(
                         "",
@@ -206,7 +236,7 @@ public final class ReencryptCommand implements Verb {
                         ofNew.in("When `tidemark verify` has passed, you may delete ") + Printable.of(report.from())
                                 + ".",
                         report.onlyElsewhere().isEmpty()
-                                ? "Then destroy the keys that only the old repository has used."
+                                ? "Then destroy the keys that only the old repository has used, once each cluster that shares them has got this far."
                                 : "Keep the repositories that are NOT INCLUDED, and their keys, while you need their history.",
                         "A node that has written nothing cannot be seen here: check that each standby has the new configuration.");
             case STILL_WRITTEN, WRITTEN_LATER, EXPORTED -> List.of();
@@ -237,5 +267,5 @@ public final class ReencryptCommand implements Verb {
         return ExitCode.DONE;
     }
 
-    private record Result(@Json.Inline ReencryptionReport report, Record sheet) {}
+    private record Result(@Json.Inline ReencryptOperation.Result result, Record sheet) {}
 }

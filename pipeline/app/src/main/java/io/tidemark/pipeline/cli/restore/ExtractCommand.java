@@ -15,7 +15,6 @@ import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
 import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
@@ -183,24 +182,11 @@ public final class ExtractCommand implements Verb {
         };
     }
 
-    /** Returns the request for the database that the user has named, or else for the one in which the statement ran. */
     static RestoreRequest inDatabase(ScratchOptions.Aim aim, Console console) {
-        RestoreRequest request = aim.request();
-        String found = aim.point() == null ? null : aim.point().removed().databaseName();
+        RestoreRequest request = ExtractOperation.inDatabase(aim.request(), aim.point());
         if (request.goal().databases().isEmpty()) {
-            if (found != null) {
-                return request.with(List.of(found), request.destination().keys());
-            }
             console.remark(
                     "all databases are searched, because the right one is not known yet; --database NAME restores only one");
-        } else if (found != null && !request.goal().databases().contains(found)) {
-            // The same name in another database may have met the same fate later. Then this moment would be too late.
-            throw new RefusedForSafety(
-                    "--before has found its statement in database " + found + ", and the table is in "
-                            + request.goal().databases().get(0),
-                    "write the database before the name in --before too: "
-                            + request.goal().databases().get(0)
-                            + ".SCHEMA.TABLE; or give the moment with --lsn or --time");
         }
         return request;
     }

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.engine.operation.restore.ParentDirectories;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.restore.replace.OldDirectory;

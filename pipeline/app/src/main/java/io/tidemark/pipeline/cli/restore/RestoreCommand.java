@@ -12,23 +12,22 @@ import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.Confirmation;
-import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.config.KeySettings;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.engine.operation.restore.GuardedRestore;
+import io.tidemark.pipeline.engine.operation.restore.ParentDirectories;
+import io.tidemark.pipeline.engine.operation.restore.RestoreOrder;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.hint.OwnCommand;
-import io.tidemark.pipeline.inspect.before.TurningPoint;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.RootExpectation;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.restore.Restore;
-import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.replace.OldWalCheck;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -74,8 +73,18 @@ public final class RestoreCommand implements Verb, GroupedOptions {
     @Mixin
     StartOptions starting = new StartOptions();
 
-    @Mixin
-    OtherRepositories others = new OtherRepositories();
+    @Option(
+            names = "--trust-saved",
+            paramLabel = "yes|no",
+            description =
+                    "In a disaster recovery: whether to ask the other repositories that the newest backup names. --yes does not answer this.")
+    @Nullable
+    String trust;
+
+    @Option(
+            names = "--despite-notice",
+            description = "Restore from a repository that the cluster has left, although it lacks later data.")
+    boolean despiteNotice;
 
     /** The server that a standby will follow, if another program sets its {@code primary_conninfo}. */
     String leader = "";
@@ -154,35 +163,18 @@ public final class RestoreCommand implements Verb, GroupedOptions {
     @Override
     public ExitCode run(CommandContext context) {
         if (!takeOver) {
-            return restore(withOthers(context));
+            return restore(context);
         }
         asked.takeOver(context.workingDirectory());
         starting.start = true;
-        CommandContext all = withOthers(context);
+
         // Debian's pg_dropcluster removes the parent too.
         ParentDirectories made = ParentDirectories.of(context.workingDirectory().resolve(requireNonNull(asked.to)));
         try {
-            return restore(all);
+            return restore(context);
         } finally {
             made.removeEmpty();
         }
-    }
-
-    /** Looks for other repositories if the configuration comes from a recovery sheet. */
-    private CommandContext withOthers(CommandContext context) {
-        KeySettings keys = context.configuration().keys();
-        if (asOf.isGiven()
-                || !(takeOver || others.trust != null || keys.recipients().isEmpty() && keys.recoveryKey() != null)) {
-            return context;
-        }
-        return others.addTo(
-                context,
-                repositories,
-                root == null ? null : expectation(root),
-                asked.sameCluster && spec != null && !dryRun
-                        ? OtherRepositories.Use.PRODUCTION
-                        : OtherRepositories.Use.DRILL,
-                typed());
     }
 
     private OwnCommand typed() {
@@ -191,56 +183,22 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                 : new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
     }
 
-    private ExitCode restore(CommandContext context) {
-        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
-        RestoreRequest request = asked.request(
-                context.workingDirectory(), times, context.cluster().dataDirectory());
-        request = request.typedAs(typed(request));
-
-        ServerStart start = starting.of(context, request, startCommand());
-        RootExpectation expected = root == null ? null : expectation(root);
-        UndoneStatement statement = asked.before(times);
-        TargetOptions.remarkOn(statement, context.console());
-        try (RestoreOperation operation = new RestoreOperation(
-                context.site(),
-                context.cluster(),
-                asOf.apply(context, repositories),
-                expected,
-                creation.keysOf(request))) {
-            operation.onNotice(notice -> others.confirm(context, notice, typed()));
-            TurningPoint point = statement == null
-                    ? null
-                    : operation.turningPoint(
-                            request,
-                            statement,
-                            yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
-            RestorePlan plan = operation.plan(
-                    point == null ? following(context, operation, request) : RestoreOperation.before(point, request));
-            plan = starting.noted(context, plan);
-            if (!allowInvalidDatabase) {
-                plan.requireValidDatabases();
-            }
-            TurningPointText before = point == null ? null : new TurningPointText(point);
-            if (statement != null && point != null) {
-                requireNothingLater(statement, point, plan);
-            }
-            if (start != null) {
-                start.requirePossible(plan);
-            } else {
-                PatroniSigns.requireTargetSafe(plan);
-            }
+    private ExitCode restore(CommandContext given) {
+        RestoreOrder order = order(given);
+        try (GuardedRestore restore =
+                new GuardedRestore(given.site(), given.cluster().name(), order, new RestoreAnswers(given, this))) {
+            CommandContext context = given.with(restore.site());
+            GuardedRestore.Planned planned = restore.plan(dryRun ? RunMode.DRY_RUN : RunMode.APPLY);
+            RestorePlan plan = planned.plan();
+            TurningPointText before = planned.point() == null ? null : new TurningPointText(planned.point());
             TimeEstimate estimate =
                     TimeEstimate.of(plan, context.clock().instant()).orElse(null);
-            String signs = takeOver ? new OldHost(context, plan).signs() : null;
             if (!dryRun) {
                 announce(context, plan, before, estimate);
-                if (signs != null) {
-                    context.console().err().println(signs);
-                    if (!yes) {
-                        new OldHost(context, plan).confirm();
-                    }
-                }
-                carryOut(context, operation, plan, before, estimate, start);
+                Optional.ofNullable(planned.oldHost())
+                        .ifPresent(context.console().err()::println);
+                restore.confirm(planned);
+                carryOut(context, restore, planned, before, estimate, order.start());
             } else if (json) {
                 context.console()
                         .out()
@@ -255,10 +213,46 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                                 null));
             } else {
                 text().print(plan, before, estimate, context.console().text());
-                Optional.ofNullable(signs).ifPresent(context.console().text()::println);
+                Optional.ofNullable(planned.oldHost())
+                        .ifPresent(context.console().text()::println);
             }
         }
         return ExitCode.DONE;
+    }
+
+    private RestoreOrder order(CommandContext context) {
+        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
+        RestoreRequest request = asked.request(
+                context.workingDirectory(), times, context.cluster().dataDirectory());
+        request = request.typedAs(typed(request));
+        ServerStart start = starting.of(context, request, startCommand());
+        RootExpectation expected = root == null ? null : expectation(root);
+        UndoneStatement statement = asked.before(times);
+        TargetOptions.remarkOn(statement, context.console());
+        RestoreOrder.Sources sources = new RestoreOrder.Sources(asOf.apply(context, repositories), expected, saved());
+        StandbyOptions.refuseIf(
+                request.destination().standby() != null && asOf.isGiven(),
+                "--repository-as-of",
+                "a standby needs the WAL that comes later, and must archive once it is promoted");
+        return new RestoreOrder(
+                request,
+                sources,
+                statement,
+                leader,
+                creation.keysOf(request),
+                starting.programs(context),
+                start,
+                takeOver);
+    }
+
+    private RestoreOrder.Saved saved() {
+        return trust == null
+                ? RestoreOrder.Saved.UNDECIDED
+                : switch (trust) {
+                    case "yes" -> RestoreOrder.Saved.TRUSTED;
+                    case "no" -> RestoreOrder.Saved.NOT_TRUSTED;
+                    default -> throw new UsageError("--trust-saved '" + trust + "', expected yes or no");
+                };
     }
 
     /** A time such as "2 hours ago" would be another one at the next try, so it is replaced by the moment that it means now. */
@@ -269,40 +263,6 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                         && !String.valueOf(asked.target.time).matches("[0-9]{4}-.*")
                 ? typed.with(new OwnCommand.Option("--time", target.time().toString()))
                 : typed;
-    }
-
-    private RestoreRequest following(CommandContext context, RestoreOperation operation, RestoreRequest request) {
-        StandbyOptions.refuseIf(
-                request.destination().standby() != null && context.site().asOf().isPresent(),
-                "--repository-as-of",
-                "a standby needs the WAL that comes later, and must archive once it is promoted");
-        String primary = request.destination().standby() == null
-                ? ""
-                : leader.isBlank() ? request.destination().standby().primary() : leader;
-        return primary.isBlank()
-                ? request
-                : operation.following(
-                        request,
-                        primary,
-                        why -> context.console()
-                                .err()
-                                .println(
-                                        "tidemark: warning: the primary cannot be asked for its timeline, so the archive decides: "
-                                                + Printable.of(ErrorText.inOneLine(why))));
-    }
-
-    /** The search has seen only the archive, and a cluster that is replaced may have later WAL. */
-    private static void requireNothingLater(UndoneStatement statement, TurningPoint point, RestorePlan plan) {
-        statement
-                .rows()
-                .ifPresentOrElse(
-                        kind -> OldWalCheck.requireNoLaterRows(
-                                plan.draft().system().unarchived(),
-                                kind,
-                                point.removed().database(),
-                                point.position()),
-                        () -> OldWalCheck.requireNoLaterDrop(
-                                plan.draft().system().unarchived()));
     }
 
     /** What {@code --json} prints. What follows {@code executed} is there only after a restore was carried out. */
@@ -339,18 +299,19 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
     private void carryOut(
             CommandContext context,
-            RestoreOperation operation,
-            RestorePlan plan,
+            GuardedRestore restore,
+            GuardedRestore.Planned planned,
             @Nullable TurningPointText before,
             @Nullable TimeEstimate estimate,
             @Nullable ServerStart start) {
+        RestorePlan plan = planned.plan();
         ProgressLine progress = new ProgressLine(
                 "restore", context.console(), context.clock(), context.site().cpu());
         Instant begun = context.clock().instant();
         if (start != null) {
             EarlyDaemon.start(context, plan);
         }
-        Restore.Done done = progress.shownDuring(() -> operation.run(plan, progress, anew -> {
+        Restore.Done done = progress.shownDuring(() -> restore.run(planned, progress, anew -> {
             if (!json) {
                 context.console().erase();
                 context.console().report(Weight.GOOD).println();
@@ -361,9 +322,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         if (!json) {
             text().showFiles(context, done, took);
         }
-        if (takeOver) {
-            new OldHost(context, done.plan()).requireStillSilent();
-        }
+
         replaying = start != null;
         ServerStart.Started started = start == null ? null : StartOptions.run(start, done.plan(), context);
         String command = startCommand().of(done.plan());
@@ -383,7 +342,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         } else if (started != null) {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
             if (takeOver) {
-                context.console().report(Weight.NEEDS_A_PERSON).println(new OldHost(context, done.plan()).next());
+                context.console().report(Weight.NEEDS_A_PERSON).println(adoption(context, done.plan()));
             }
         } else if (isForPatroni) {
             report.println("next        Patroni starts the server");
@@ -394,6 +353,20 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                             : "stays a standby:")));
             report.println(Printable.of("            " + command));
         }
+    }
+
+    /** Returns the line with the second command of a disaster recovery. */
+    private static String adoption(CommandContext context, RestorePlan plan) {
+        return Printable.of("next        "
+                + ShownCommand.of(
+                                "setup",
+                                "--adopt",
+                                "--cluster",
+                                context.cluster().name(),
+                                "--data-directory",
+                                plan.directory())
+                        .line()
+                + "    # this server has no backups until then");
     }
 
     static RootExpectation expectation(String root) {

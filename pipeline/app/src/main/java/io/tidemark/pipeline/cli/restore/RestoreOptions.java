@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.cli.command.GroupedOptions;
 import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.engine.operation.restore.OldHost;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.request.ConfigChoice;

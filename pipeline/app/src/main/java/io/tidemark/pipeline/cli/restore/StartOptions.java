@@ -9,7 +9,6 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.start.HostNeeds;
 import io.tidemark.pipeline.restore.start.Recovered;
 import io.tidemark.pipeline.restore.start.RecoveryWatch;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
@@ -84,18 +83,13 @@ final class StartOptions {
                 briefly ? ServerStart.Stay.UNTIL_PROMOTED : ServerStart.Stay.RUNNING);
     }
 
-    private ServerPrograms programs(CommandContext context) {
+    ServerPrograms programs(CommandContext context) {
         ClusterSettings cluster = context.cluster();
         Path chosen = programs == null
                 ? cluster.rehearsal().programs()
                 : OptionText.path("--pg-bin", context.workingDirectory(), programs);
         return new ServerPrograms(
                 chosen, cluster.dataDirectory(), System.getenv().getOrDefault("PATH", ""));
-    }
-
-    /** Returns the plan with notes on the server that will run, with or without {@code --start}. */
-    RestorePlan noted(CommandContext context, RestorePlan plan) {
-        return HostNeeds.noted(plan, programs(context), context.site().cpu());
     }
 
     /** Starts the server, and shows the progress of its recovery. */

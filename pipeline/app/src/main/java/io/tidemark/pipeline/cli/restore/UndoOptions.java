@@ -13,7 +13,6 @@ import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.UndoOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
@@ -96,10 +95,8 @@ final class UndoOptions {
                     "--undo needs one transaction",
                     "add --before 'delete from TABLE', --before 'update TABLE', or --xid N");
         }
-        if (target.before != null && UndoneStatement.parse(target.before).rows().isEmpty()) {
-            throw new RefusedForSafety(
-                    "--undo reverses changes of rows, and cannot bring back what was dropped or truncated",
-                    "leave --undo out, and add --table NAME: the file then has the whole table as it was before");
+        if (target.before != null) {
+            UndoOperation.requireRows(UndoneStatement.parse(target.before));
         }
     }
 

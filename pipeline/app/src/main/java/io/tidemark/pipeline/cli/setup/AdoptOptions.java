@@ -32,7 +32,8 @@ final class AdoptOptions {
 
     @Option(
             names = "--rotate-keys",
-            description = "With --adopt: the lost host's key no longer decrypts what is stored from now on.")
+            description =
+                    "With --adopt: the lost host's key file no longer decrypts what is stored from now on. Its access to a key server still does, until you revoke it.")
     boolean rotateKeys;
 
     void requireFitting() {

@@ -12,21 +12,18 @@ import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.config.RecipientSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.adoption.AdoptedInstallation;
 import io.tidemark.pipeline.extras.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.extras.adoption.AdoptionSources;
-import io.tidemark.pipeline.extras.adoption.OfferedSettings;
+import io.tidemark.pipeline.extras.adoption.LostParts;
 import io.tidemark.pipeline.extras.setup.WritablePlace;
-import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
-import io.tidemark.pipeline.maintenance.init.InitAdmission;
-import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +40,6 @@ import java.util.stream.Collectors;
  * confirmed it. The configuration is written when it is known to archive, because the server's archive_command reads it at once.
  */
 final class Adoption {
-    private static final String UNDONE = "nothing was adopted";
 
     /** How the user answers. */
     enum Answers {
@@ -84,13 +80,14 @@ final class Adoption {
                 "old key",
                 options.rotateKeys
                         ? "a key that this host does not keep will not decrypt what is stored from now on"
-                        : "the lost host's key will decrypt new backups too. --rotate-keys prevents that, and so does a later `tidemark keys rotate`");
+                                + ". If this host keeps a key at a key server, the lost host's certificate or token still gets it: revoke that, and rotate to a new key"
+                        : "the lost host's key will decrypt new backups too. For a key file, --rotate-keys prevents that, and so does a later `tidemark keys rotate`");
         if (answers == Answers.DRY_RUN) {
             return ExitCode.DONE;
         }
         Trust trust = text.needsTrust(offered) ? options.trust().orElseGet(this::askForTrust) : Trust.YES;
         if (answers == Answers.ASKED) {
-            awaitDone(Confirmation.at(context).ask("setup", "Adopt the repository?", UNDONE));
+            awaitDone(Confirmation.at(context).ask("setup", "Adopt the repository?", LostParts.UNDONE));
         }
         goOnWithout(missingFiles(installation(trust)));
         installation(trust).makeKeys(context.site().random());
@@ -164,7 +161,8 @@ final class Adoption {
         return ask("Are these programs, SQL, addresses and files yours?")
                 .map(yes -> yes ? Trust.YES : Trust.NO)
                 .orElseThrow(() -> new UsageError(
-                        UNDONE + ": the saved programs, SQL, addresses and files need a confirmation of their own",
+                        LostParts.UNDONE
+                                + ": the saved programs, SQL, addresses and files need a confirmation of their own",
                         "read them in the plan, and add --trust-saved yes. With --trust-saved no they are left out"));
     }
 
@@ -220,18 +218,7 @@ final class Adoption {
     private void goOnWithout(Map<String, String> reasons) {
         Map<String, String> open = new LinkedHashMap<>(reasons);
         open.keySet().removeAll(leftOut);
-        List<String> sentences = open.entrySet().stream()
-                .map(part -> part.getKey() + " cannot be kept: " + part.getValue())
-                .toList();
-        if (!sentences.stream().allMatch(one -> ask(one + ". Go on without it?").orElse(false))) {
-            throw new RefusedForSafety(
-                    UNDONE + ", and this server has no backups yet: " + String.join("; ", sentences),
-                    "bring back what is missing, and run the command again; an empty directory or bucket becomes a new repository."
-                            + " If it is lost for good, add "
-                            + open.keySet().stream()
-                                    .map(part -> "--leave-out " + ShellWord.of(part))
-                                    .collect(Collectors.joining(" ")));
-        }
+        LostParts.requireGivenUp(open, one -> ask(one + ". Go on without it?").orElse(false));
         leftOut.addAll(open.keySet());
     }
 
@@ -243,19 +230,7 @@ final class Adoption {
         if (!isRecipient) {
             goOnWithout(admission.losingAccess(installation.ownProvider().orElse(null), leftOut));
         }
-        if (!opening.configuration().repositories(List.of()).stream()
-                .allMatch(one -> await(opening.site().hasMarker(opening.cluster(), one)))) {
-            InitOperation init = new InitOperation(opening.site(), opening.cluster());
-            try {
-                init.requirePlaces();
-            } catch (RefusedForSafety notMounted) {
-                throw new RefusedForSafety(
-                        UNDONE + ": " + notMounted.getMessage(),
-                        "mount its file system, and run the command again. If it is lost for good, add --leave-out repository.NAME",
-                        notMounted);
-            }
-            init.run(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.WAIVED, () -> {});
-        }
+        LostParts.replaceRepositories(new InitOperation(opening.site(), opening.cluster()));
         if (!isRecipient) {
             SetupSteps.line(
                     context,

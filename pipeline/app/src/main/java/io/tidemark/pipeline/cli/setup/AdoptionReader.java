@@ -11,14 +11,13 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.engine.operation.report.NewestSettings;
+import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
+import io.tidemark.pipeline.engine.operation.saved.RestoredServer;
 import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.extras.adoption.AdoptionSources;
-import io.tidemark.pipeline.extras.adoption.OfferedSettings;
-import io.tidemark.pipeline.extras.adoption.RestoredServer;
 import io.tidemark.pipeline.extras.setup.LocalServer;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.extras.setup.ServerChoice;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.postgres.ServerSigns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -60,18 +59,10 @@ final class AdoptionReader {
         // The reader of the configuration has made relative paths absolute, and lists of values with commas.
         typed.clear();
         reading.effective().lines().stream()
-                .filter(line -> line.origin().equals("--set"))
+                .filter(line -> line.origin().isOption())
                 .forEach(line -> typed.put(line.key(), line.value()));
         ClusterSettings cluster = cluster(reading, restored);
-        Path configured = cluster.dataDirectory();
-        if (configured != null
-                && !ServerSigns.isSame(configured, server.dataDirectory())
-                && LocalServer.runsIn(configured)) {
-            throw new RefusedForSafety(
-                    "the server of cluster " + cluster.name() + " still runs in " + configured
-                            + ", and would get no more backups",
-                    "stop it first");
-        }
+        ServerChoice.requireStopped(cluster, server.dataDirectory(), "stop it first");
         NewestSettings newest = newest(reading, cluster, server);
         List<String> opening = reading.effective().lines().stream()
                 .filter(line -> line.key().startsWith("keys.recovery-")

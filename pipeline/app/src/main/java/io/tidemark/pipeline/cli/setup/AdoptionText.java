@@ -110,7 +110,7 @@ record AdoptionText(AdoptionSources from, NewestSettings newest, BiConsumer<Stri
         return result.lines().stream()
                 .filter(one ->
                         !one.key().startsWith("cluster.") || one.key().startsWith("cluster." + from.cluster() + "."))
-                .anyMatch(one -> !one.origin().equals("default") && one.key().matches(keys));
+                .anyMatch(one -> one.origin().isGiven() && one.key().matches(keys));
     }
 
     private void notAdopted(String why, List<String> keys) {

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.cli.setup;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -15,8 +14,8 @@ import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
 import io.tidemark.pipeline.extras.setup.RepositoryAddress;
+import io.tidemark.pipeline.extras.setup.ServerChoice;
 import io.tidemark.pipeline.extras.setup.WritablePlace;
-import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
@@ -177,13 +176,12 @@ public final class SetupCommand implements Verb {
 
     private ExitCode goOn(CommandContext context, Path file) {
         CommandContext configured = SetupSteps.with(context, context.effective().file(), List.of());
-        if (repository != null && !address(context, repository).isIn(configured.effective())) {
-            throw new RefusedForSafety(
-                    file + " exists and has another repository, which all its clusters use",
-                    "leave --repository out to continue with that one. To add a repository: docs/operate/repositories.md");
+        if (repository != null) {
+            address(context, repository).requireIn(configured.effective(), file);
         }
         String name = context.options().cluster();
-        ServerChoice choice = new ServerChoice(configured, namedDirectory(context), connection);
+        ServerChoice choice = new ServerChoice(
+                configured.site(), name, context.console()::remark, namedDirectory(context), connection);
         if (newSystem) {
             return replace(configured, choice);
         }
@@ -219,10 +217,7 @@ public final class SetupCommand implements Verb {
         LocalServer server = choice.successor(changed);
         changed.requireWritable();
         SetupSteps steps = new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server);
-        if (!steps.hasRepository()) {
-            throw new RefusedForSafety(
-                    "a repository of cluster " + name + " is missing", "`tidemark check` says which");
-        }
+
         steps.printChange(
                 changed,
                 "this server replaces the old one of cluster " + name + "; keys, recovery sheet and old backups stay");
@@ -245,7 +240,7 @@ public final class SetupCommand implements Verb {
             if (context.effective().lines().stream()
                             .noneMatch(saved -> saved.key().equals(line.key())
                                     && saved.value().equals(line.value()))
-                    && line.origin().equals("--set")) {
+                    && line.origin().isOption()) {
                 SetupSteps.line(
                         context,
                         "NOT SAVED",
@@ -301,13 +296,7 @@ public final class SetupCommand implements Verb {
                 ? beside
                 : context.workingDirectory().resolve(named).normalize();
         key = Files.isDirectory(key) ? key.resolve("recovery.key") : key;
-        WritablePlace.require(requireNonNull(key.getParent()));
-        if (Files.exists(key)) {
-            throw new RefusedForSafety(
-                    key + " exists, and a recovery key is never overwritten",
-                    "name another file with --recovery-key. To use that key, copy its public key to "
-                            + configuration.resolveSibling("recovery.key.pub"));
-        }
+        WritablePlace.requireForRecoveryKey(key, configuration.resolveSibling("recovery.key.pub"));
         return key;
     }
 

@@ -26,9 +26,9 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.operation.saved.RestoredServer;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.adoption.RestoredServer;
 import io.tidemark.pipeline.extras.setup.ArchiveSettings;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
@@ -184,7 +184,7 @@ final class SetupSteps {
     }
 
     boolean hasRepository() {
-        return repositories().stream().allMatch(one -> await(context.site().hasMarker(cluster, one)));
+        return new InitOperation(context.site(), cluster).isDone();
     }
 
     /** @param installation null if the configuration exists */
@@ -214,7 +214,7 @@ final class SetupSteps {
             installation.credentialFiles().forEach(file -> line("credentials", file + ", from the environment"));
             context.effective().lines().stream()
                     .filter(line -> line.key().matches("cluster\\.[^.]+\\.(backup\\.schedule|retention\\..*)")
-                            && !line.origin().equals("default"))
+                            && line.origin().isGiven())
                     .forEach(line ->
                             line(line.key().contains(".retention.") ? "retention" : "schedule", explained(line)));
         }

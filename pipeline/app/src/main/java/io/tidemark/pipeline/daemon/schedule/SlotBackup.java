@@ -112,7 +112,12 @@ final class SlotBackup {
                 .with("due", slot.name())
                 .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
         Options options = new Options(
-                slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED, "", BackupOperation.Afterwards.EXPIRE);
+                slot.kind(),
+                slot.name(),
+                BackupParts.Rivals.RESPECTED,
+                "",
+                BackupOperation.Afterwards.EXPIRE,
+                /* despiteNotice= */ false);
         BackupOperation.Finished finished = new BackupOperation(
                         site, cluster, opened, TemporaryDirectory.writable(), options)
                 .run(BackupOperation.request(site.configuration().backup(), null), Progress.silent());

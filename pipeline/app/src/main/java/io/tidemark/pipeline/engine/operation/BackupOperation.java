@@ -21,6 +21,7 @@ import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.backup.tde.TdeAccess;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ProofName;
@@ -33,6 +34,7 @@ import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.NodeName;
+import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.engine.Site;
@@ -130,9 +132,15 @@ public final class BackupOperation {
      * @param slot the time in the schedule for which this backup is taken; null if a person asks for it
      * @param rivals what to do if another backup of the cluster says that it is running
      * @param note stored with the backup; empty for none
+     * @param despiteNotice whether to go on although the cluster has left all required repositories
      */
     public record Options(
-            BackupKind kind, @Nullable String slot, BackupParts.Rivals rivals, String note, Afterwards afterwards) {}
+            BackupKind kind,
+            @Nullable String slot,
+            BackupParts.Rivals rivals,
+            String note,
+            Afterwards afterwards,
+            boolean despiteNotice) {}
 
     /** Whether the retention policy is applied after the backup. */
     public enum Afterwards {
@@ -167,6 +175,7 @@ public final class BackupOperation {
 
     /** Returns what a backup of the running server would contain, and checks that it may be taken. */
     public OnlineBackup.Plan plan(OnlineBackup.Request request) {
+        awaitDone(inUse());
         return online(request, Progress.silent(), UNCLAIMED).plan();
     }
 
@@ -175,11 +184,27 @@ public final class BackupOperation {
                 id -> online(request, progress, id).run(server -> admitted(server.system(), server.postgres()))));
     }
 
-    /** Fails if a repository holds only objects of other clusters: two clusters must not share a directory there. */
+    /** Fails if a repository holds only objects of other clusters, or if the cluster has left all required ones. */
     private Mono<Void> admitted(SystemIdentifier system, int postgres) {
-        return Flux.fromIterable(opened)
-                .transform(inTurn(repository -> Systems.requireAdmitted(repository, system, postgres)))
-                .then();
+        return together(
+                Flux.fromIterable(opened)
+                        .transform(inTurn(repository -> Systems.requireAdmitted(repository, system, postgres)))
+                        .then(),
+                inUse());
+    }
+
+    private Mono<Void> inUse() {
+        return options.despiteNotice()
+                ? Mono.empty()
+                : LeavingNotice.ofAll(opened.stream()
+                                .filter(one -> one.requirement() == Requirement.REQUIRED)
+                                .map(LeavingNotice::in)
+                                .toList())
+                        .flatMap(
+                                notice -> Mono.error(
+                                        new RefusedForSafety(
+                                                "no backup is taken: " + notice,
+                                                "give this host the cluster's present configuration. `tidemark backup --despite-notice` writes into the old repository")));
     }
 
     /**
@@ -214,6 +239,7 @@ public final class BackupOperation {
 
     /** Returns what a backup of a stopped server's directory would contain. */
     public BackupPlan plan(Path source) {
+        awaitDone(inUse());
         return stopped(source, Progress.silent(), UNCLAIMED).plan(source);
     }
 
@@ -311,7 +337,8 @@ public final class BackupOperation {
         Optional.ofNullable(cluster.dataDirectory()).ifPresent(directory -> endGap(directory, result));
         List<Bookkeeping> books = stores.stream().map(RoomForWal::bookkeeping).toList();
         Mono<Void> spares = together(having(result, books)
-                        .map(one -> one.renewSpare(site, cluster))
+                        .map(one -> together(
+                                one.renewSpare(site, cluster), one.storeSpares(result.header(), site.events(cluster))))
                         .toList())
                 .then();
         Mono<BackupResult> described = result.withPlainTables().share();

@@ -5,14 +5,17 @@ import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.OneListing;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
+import io.tidemark.pipeline.tde.BackupSpares;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,6 +102,16 @@ final class Bookkeeping {
                     .renew(repository, site.clock().instant());
             return null;
         });
+    }
+
+    /** Does the same for the old objects that a full backup needs. An incremental one needs its full backup anyway. */
+    Mono<Void> storeSpares(Header backup, EventLog events) {
+        return backup.parent() != null
+                ? Mono.empty()
+                : sequential(() -> {
+                    new BackupSpares(repository, events).store(backup);
+                    return null;
+                });
     }
 
     /** Updates the index unless an expiry has done that, and fills the reserve. */

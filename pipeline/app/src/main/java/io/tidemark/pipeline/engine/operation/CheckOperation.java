@@ -200,6 +200,7 @@ public final class CheckOperation {
             run.add(
                     PromotionProbe.NAME,
                     new PromotionProbe(
+                            site.configuration(),
                             cluster.name(),
                             dataDirectory,
                             WalOperations.ownServer(site, dataDirectory, cluster.connection())));

@@ -23,11 +23,13 @@ import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.Holds;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.tde.BackupSpares;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -55,8 +57,19 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
         each(repositories, repository -> reports.accept(withUpkeep(new Bookkeeping(repository), named, mode)));
     }
 
+    /** Applies the rules of each repository. Returns those that have none, and nothing else to remove. */
+    public List<RepositorySettings> applyRules(
+            List<RepositorySettings> repositories, RunMode mode, Consumer<ExpiryReport> reports) {
+        List<RepositorySettings> untouched = new ArrayList<>();
+        repositories.stream()
+                .filter(one -> !isSet(one.name()))
+                .forEach(one -> runWithoutRules(one, mode).ifPresentOrElse(reports, () -> untouched.add(one)));
+        run(repositories.stream().filter(one -> isSet(one.name())).toList(), null, mode, reports);
+        return untouched;
+    }
+
     /** Goes on with the backups that were expired by their labels, in a repository without rules. Empty if it has none, or does not open. */
-    public Optional<ExpiryReport> runWithoutRules(RepositorySettings settings, RunMode mode) {
+    private Optional<ExpiryReport> runWithoutRules(RepositorySettings settings, RunMode mode) {
         try (Repository repository = awaitOptional(
                         Mono.defer(() -> site.open(cluster, settings)).onErrorComplete())
                 .orElse(null)) {
@@ -91,6 +104,14 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                 .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
             pruneRehearsals(repository);
+        }
+        if (!mode.isDryRun()
+                && report.backups().stream().anyMatch(backup -> backup.fate() == ExpiryReport.Fate.REMOVED)) {
+            new BackupSpares(repository, site.events(cluster))
+                    .prune(report.backups().stream()
+                            .filter(backup -> backup.fate() != ExpiryReport.Fate.REMOVED)
+                            .map(ExpiryReport.Outcome::label)
+                            .collect(Collectors.toSet()));
         }
         return report;
     }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 import static java.util.Objects.requireNonNull;
 
@@ -19,10 +20,8 @@ import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.Candidates;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
@@ -113,20 +112,6 @@ public final class RestoreOperation implements AutoCloseable {
                 site.events());
     }
 
-    /**
-     * Returns a standby's request for the system and the timeline of its primary. If that does not answer, the request stays as it is.
-     *
-     * @param silent is told why
-     */
-    public RestoreRequest following(RestoreRequest request, String primary, Consumer<Throwable> silent) {
-        try {
-            return PrimaryQuestion.ask(site, request, primary);
-        } catch (PostgresFailed | UsageError failure) {
-            silent.accept(failure);
-            return request;
-        }
-    }
-
     /** Returns how the request can be met. Writes nothing. */
     public RestorePlan plan(RestoreRequest request) {
         creation.requireOutside(request.destination().directory());
@@ -142,22 +127,22 @@ public final class RestoreOperation implements AutoCloseable {
         return creation.announcedIn(plan);
     }
 
-    /** @param reader gets the notice if the cluster has left every repository that answers, and throws unless the restore may go on */
+    /** @param reader gets the notice if the cluster has left every repository that answers. Without a reader, the plan fails */
     public void onNotice(Consumer<String> reader) {
         noticeReader = reader;
     }
 
     private void showNotices() {
-        List<Optional<String>> notices =
-                opened.stream().flatMap(this::noticeIfKnown).toList();
-        if (!notices.isEmpty() && notices.stream().allMatch(Optional::isPresent)) {
-            noticeReader.accept(notices.get(0).orElseThrow());
-        }
+        awaitOptional(LeavingNotice.ofAll(opened.stream()
+                        .flatMap(this::noticeIfKnown)
+                        .map(Mono::<String>justOrEmpty)
+                        .toList()))
+                .ifPresent(noticeReader);
     }
 
     private Stream<Optional<String>> noticeIfKnown(Repository repository) {
         try {
-            return Stream.of(LeavingNotice.in(repository));
+            return Stream.of(awaitOptional(LeavingNotice.in(repository)));
         } catch (StoreException away) {
             if (opened.size() == 1) {
                 throw away;

@@ -62,7 +62,7 @@ public final class SettingsToSave {
         lines.sort((one, other) -> Boolean.compare(isFreeText(one), isFreeText(other)));
         for (EffectiveConfiguration.Line line : lines) {
             List<String> key = Setting.split(line.key());
-            if (line.origin().equals("default")
+            if (!line.origin().isGiven()
                     || NEVER.matcher(line.key()).matches()
                     || key.get(0).equals("cluster") && !key.get(1).equals(cluster)) {
                 continue;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.extras.adoption;
 
-import static io.tidemark.pipeline.extras.adoption.OfferedSettings.hasAnyOf;
-import static io.tidemark.pipeline.extras.adoption.OfferedSettings.isIn;
+import static io.tidemark.pipeline.engine.operation.saved.OfferedSettings.hasAnyOf;
+import static io.tidemark.pipeline.engine.operation.saved.OfferedSettings.isIn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
@@ -11,6 +11,7 @@ import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.config.reading.ConfigurationEdit;
+import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
 import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.KeyFiles;
@@ -67,7 +68,7 @@ public final class AdoptedInstallation {
         this.own = "cluster." + from.cluster() + ".";
         this.files = new KeyFiles(from.file());
         from.present().lines().stream()
-                .filter(line -> !line.origin().equals("default"))
+                .filter(line -> line.origin().isGiven())
                 .forEach(line -> present.put(line.key(), line.value()));
         settings.putAll(present);
         settings.putAll(from.typed());

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.extras.setup;
 
 import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -97,6 +98,15 @@ public record RepositoryAddress(String name, Map<String, String> settings) {
         Map<String, String> more = new TreeMap<>(settings);
         more.put(name + "." + setting, value);
         return new RepositoryAddress(name, more);
+    }
+
+    /** Refuses to go on with a configuration file that names only other repositories. */
+    public void requireIn(EffectiveConfiguration configuration, Path file) {
+        if (!isIn(configuration)) {
+            throw new RefusedForSafety(
+                    file + " exists and has another repository, which all its clusters use",
+                    "leave --repository out to continue with that one. To add a repository: docs/operate/repositories.md");
+        }
     }
 
     /** Whether a configuration has a repository with all these settings, under any name. */

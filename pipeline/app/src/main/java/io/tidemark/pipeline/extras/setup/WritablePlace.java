@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.extras.setup;
 
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.Installation;
 import io.tidemark.pipeline.host.ShellWord;
@@ -16,6 +19,16 @@ public final class WritablePlace {
         if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
             String user = System.getProperty("user.name");
             throw new UsageError("user " + user + " may not write to " + directory, hint(directory, user));
+        }
+    }
+
+    /** @param publicKey where setup looks for the public half of an existing key */
+    public static void requireForRecoveryKey(Path key, Path publicKey) {
+        require(requireNonNull(key.getParent()));
+        if (Files.exists(key)) {
+            throw new RefusedForSafety(
+                    key + " exists, and a recovery key is never overwritten",
+                    "name another file with --recovery-key. To use that key, copy its public key to " + publicKey);
         }
     }
 

@@ -136,7 +136,8 @@ final class InfoOfEncryptedWalTest {
                         planted.brief(),
                         Rehearsals.NONE,
                         Production.NONE,
-                        -1),
+                        -1,
+                        null),
                 null);
     }
 

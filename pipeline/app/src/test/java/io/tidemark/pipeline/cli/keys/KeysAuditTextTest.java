@@ -51,7 +51,7 @@ final class KeysAuditTextTest {
             assertThat(lines)
                     .contains(
                             "    captures  1 of node db1-0a1b2c, all were read and open, internal keys kept",
-                            "    backup    20261201T020000Z-0a1b2c  needs no principal key")
+                            "    backup    20261201T020000Z-0a1b2c  a restore needs lab:fxaes256-default, lab:fxaes256-server, or --principal-key")
                     .anyMatch(line -> line.startsWith("    key       lab:fxaes256-server  file, check value "));
             assertThat(code(planted, null)).isEqualTo(ExitCode.DONE);
         }
@@ -74,7 +74,7 @@ final class KeysAuditTextTest {
                     .startsWith("do NOT destroy \"fxaes256-server\"");
             assertThat(code(planted, "fxaes256-server")).isEqualTo(ExitCode.REFUSED);
             JsonObject json = JsonParser.parseString(
-                            Json.of(AuditReport.of(look(planted), new KeyName("fxaes256-server"))))
+                            Json.of(AuditReport.of(look(planted), new KeyName("fxaes256-server"), List.of())))
                     .getAsJsonObject();
             JsonObject destroying =
                     json.getAsJsonArray("systems").get(0).getAsJsonObject().getAsJsonObject("destroying");
@@ -104,8 +104,9 @@ final class KeysAuditTextTest {
                 new StoreFailed("it is away"),
                 null);
 
-        assertThat(KeysAuditCommand.code(List.of(away), new KeyName("any"))).isEqualTo(ExitCode.STORE);
-        assertThat(new KeysAuditText(List.of(away), new KeyName("any")).lines())
+        assertThat(KeysAuditCommand.code(List.of(away), new KeyName("any"), List.of()))
+                .isEqualTo(ExitCode.STORE);
+        assertThat(new KeysAuditText(List.of(away), new KeyName("any"), List.of()).lines())
                 .contains("  it is away")
                 .last()
                 .asString()
@@ -113,11 +114,11 @@ final class KeysAuditTextTest {
     }
 
     private static ExitCode code(PlantedRepository planted, @Nullable String key) {
-        return KeysAuditCommand.code(List.of(look(planted)), key == null ? null : new KeyName(key));
+        return KeysAuditCommand.code(List.of(look(planted)), key == null ? null : new KeyName(key), List.of());
     }
 
     private static List<String> lines(PlantedRepository planted, @Nullable String key) {
-        return new KeysAuditText(List.of(look(planted)), key == null ? null : new KeyName(key)).lines();
+        return new KeysAuditText(List.of(look(planted)), key == null ? null : new KeyName(key), List.of()).lines();
     }
 
     private static AuditedRepository look(PlantedRepository planted) {

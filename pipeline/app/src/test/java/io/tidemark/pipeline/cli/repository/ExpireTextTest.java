@@ -1,13 +1,14 @@
 package io.tidemark.pipeline.cli.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Expired;
+import io.tidemark.pipeline.engine.operation.upkeep.ExpiryVerdict;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.json.Json;
@@ -84,11 +85,12 @@ final class ExpireTextTest {
 
     @Test
     void damageAndRefusals_endInTheirOwnCodes() {
-        assertThat(ExpireCommand.told(List.of(report(List.of(), 0)))).isEqualTo(ExitCode.DONE);
-        assertThatThrownBy(() -> ExpireCommand.told(List.of(report(List.of("a manifest does not open"), 1))))
+        assertThatCode(() -> ExpiryVerdict.requireDone(List.of(report(List.of(), 0))))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> ExpiryVerdict.requireDone(List.of(report(List.of("a manifest does not open"), 1))))
                 .isInstanceOf(IntegrityFailed.class)
                 .hasMessageContaining("a manifest does not open");
-        assertThatThrownBy(() -> ExpireCommand.told(List.of(report(List.of(), 1))))
+        assertThatThrownBy(() -> ExpiryVerdict.requireDone(List.of(report(List.of(), 1))))
                 .isInstanceOf(StoreFailed.class)
                 .hasMessageContaining("1 object could not be deleted");
     }

@@ -125,7 +125,8 @@ final class Standings {
                         span,
                         TimelinesInUse.NO_CHOICE,
                         null,
-                        problem == null ? REHEARSALS : Rehearsals.NONE),
+                        problem == null ? REHEARSALS : Rehearsals.NONE,
+                        null),
                 problem == null ? 0 : 4,
                 freeBytes);
     }

@@ -129,7 +129,13 @@ final class CourierTest {
                 storeProblem,
                 surveyed
                         ? new Outlook(
-                                Production.NONE, List.of(), window, TimelinesInUse.NO_CHOICE, null, Rehearsals.NONE)
+                                Production.NONE,
+                                List.of(),
+                                window,
+                                TimelinesInUse.NO_CHOICE,
+                                null,
+                                Rehearsals.NONE,
+                                null)
                         : null,
                 0,
                 -1);

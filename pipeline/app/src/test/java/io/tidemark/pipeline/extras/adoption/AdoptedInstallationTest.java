@@ -7,6 +7,7 @@ import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.operation.saved.RestoredServer;
 import io.tidemark.pipeline.extras.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class AdoptedInstallationTest {
     private Map<String, String> settings(AdoptedInstallation installation) {
         Map<String, String> settings = new LinkedHashMap<>();
         read(installation.text()).lines().stream()
-                .filter(line -> !line.origin().equals("default"))
+                .filter(line -> line.origin().isGiven())
                 .forEach(line -> settings.put(line.key(), line.value()));
         return settings;
     }

@@ -58,6 +58,10 @@ public final class StandbyConfiguration {
         return !file.isEmpty() && Files.exists(dataDirectory.resolve(file));
     }
 
+    public PinnedRepositories pinned() {
+        return new PinnedRepositories(settings.getOrDefault("restore_command", ""));
+    }
+
     public static boolean isUnderPatroni(Path dataDirectory) {
         return Files.exists(dataDirectory.resolve("patroni.dynamic.json"));
     }

@@ -159,7 +159,7 @@ final class GivenValues {
         if (text == null) {
             return Optional.empty();
         }
-        lines.add(new EffectiveConfiguration.Line(key, setting.type().plain(text), origin.text()));
+        lines.add(new EffectiveConfiguration.Line(key, setting.type().plain(text), origin));
         return setting.type().parse(text);
     }
 

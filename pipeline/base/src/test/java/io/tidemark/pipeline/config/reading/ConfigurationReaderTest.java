@@ -21,6 +21,7 @@ import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.config.ScheduleRules;
 import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.config.SettingOrigin;
 import io.tidemark.pipeline.config.declaration.ConfigurationReference;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
@@ -744,10 +745,14 @@ final class ConfigurationReaderTest {
         assertThat(effective.lines())
                 .contains(
                         new EffectiveConfiguration.Line(
-                                "archive-get.patience", "1m", directory.resolve("tidemark.yaml") + ":2"),
-                        new EffectiveConfiguration.Line("compression.level", "7", "--set"),
-                        new EffectiveConfiguration.Line("limits.workers", "2", "environment TIDEMARK_LIMITS__WORKERS"),
-                        new EffectiveConfiguration.Line("archive-push.deadline", "60s", "default"));
+                                "archive-get.patience",
+                                "1m",
+                                SettingOrigin.file(
+                                        directory.resolve("tidemark.yaml").toString(), 2)),
+                        new EffectiveConfiguration.Line("compression.level", "7", SettingOrigin.option()),
+                        new EffectiveConfiguration.Line(
+                                "limits.workers", "2", SettingOrigin.environment("TIDEMARK_LIMITS__WORKERS")),
+                        new EffectiveConfiguration.Line("archive-push.deadline", "60s", SettingOrigin.BY_DEFAULT));
     }
 
     @Test

@@ -61,6 +61,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
         if (outlook == null) {
             return;
         }
+
         judgeProduction(outlook);
         new StoredHealth(repository, outlook, found).judge();
         judgeLag(outlook);
@@ -71,9 +72,36 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                     repository + " failed its last rehearsal: " + rehearsal.problem(),
                     "run " + ShownCommand.of("rehearse", "--repository", repository.name(), "--keep"));
         }
+        Optional.ofNullable(outlook.notice()).ifPresent(this::judgeLeft);
         found.otherwise(rehearsal == null ? Verdict.SKIPPED : Verdict.OK, Concern.REHEARSAL_FAILED);
         found.otherwise(
-                Verdict.OK, Concern.REPOSITORY_UNREADABLE, Concern.PRODUCTION_UNCERTAIN, Concern.TIMELINE_UNREACHABLE);
+                Verdict.OK,
+                Concern.REPOSITORY_UNREADABLE,
+                Concern.REPOSITORY_LEFT,
+                Concern.PRODUCTION_UNCERTAIN,
+                Concern.TIMELINE_UNREACHABLE);
+    }
+
+    /** The advice of the other findings would write more into this repository, perhaps under a stolen key. */
+    private void judgeLeft(String notice) {
+        found.all()
+                .replaceAll(one -> one.subject().equals(repository.name()) && one.hint() != null
+                        ? one.withHint("write nothing more into this repository, because the cluster has left it")
+                        : one);
+        if (seen.required().stream()
+                .allMatch(one -> one.outlook() != null && one.outlook().notice() != null)) {
+            found.fail(
+                    Concern.REPOSITORY_LEFT,
+                    FailureKind.USAGE,
+                    notice,
+                    "give this host the cluster's present configuration. If the cluster does use this repository: "
+                            + ShownCommand.of("leave", repository.name(), "--undo"));
+        } else {
+            found.warn(
+                    Concern.REPOSITORY_LEFT,
+                    notice,
+                    "run " + ShownCommand.of("config", "unset", "repository." + repository.name()));
+        }
     }
 
     /** A restore can use a required repository instead of an optional one. */

@@ -6,12 +6,12 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.SettingOrigin;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -20,15 +20,11 @@ import java.util.stream.Collectors;
 public record ConfigurationProbe(
         EffectiveConfiguration effective, ClusterSettings cluster, List<RepositorySettings> repositories)
         implements Probe {
-    /** The line number after a file's name. */
-    private static final Pattern IN_FILE = Pattern.compile(":[0-9]+$");
 
     /** Returns when the configuration file was last written; the epoch if there is none. Blocks. */
     public static Instant changed(EffectiveConfiguration effective) {
         return effective.lines().stream()
-                .map(EffectiveConfiguration.Line::origin)
-                .filter(origin -> IN_FILE.matcher(origin).find())
-                .map(origin -> IN_FILE.matcher(origin).replaceFirst(""))
+                .flatMap(line -> line.origin().inFile().stream())
                 .distinct()
                 .map(file -> Path.of(file).toFile().lastModified())
                 .max(Comparator.naturalOrder())
@@ -72,12 +68,12 @@ public record ConfigurationProbe(
     private String origins() {
         TreeSet<String> origins = new TreeSet<>();
         for (EffectiveConfiguration.Line line : effective.lines()) {
-            String origin = line.origin();
-            if (!origin.equals("default")) {
+            SettingOrigin origin = line.origin();
+            if (origin.isGiven()) {
                 origins.add(
-                        origin.startsWith("environment ")
+                        origin.isEnvironment()
                                 ? "the environment"
-                                : IN_FILE.matcher(origin).replaceFirst(""));
+                                : origin.inFile().orElse(origin.text()));
             }
         }
         return origins.isEmpty() ? "defaults" : String.join(", ", origins);

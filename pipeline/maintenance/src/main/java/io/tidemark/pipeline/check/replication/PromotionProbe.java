@@ -2,9 +2,13 @@ package io.tidemark.pipeline.check.replication;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.pipeline.archive.standby.PinnedRepositories;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
+import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.host.ShellLine;
@@ -15,6 +19,7 @@ import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import reactor.core.publisher.Mono;
 
 /**
@@ -22,7 +27,9 @@ import reactor.core.publisher.Mono;
  *
  * @param sessions connects as archive-get does
  */
-public record PromotionProbe(String cluster, Path dataDirectory, Mono<PostgresConnection> sessions) implements Probe {
+public record PromotionProbe(
+        Configuration configuration, String cluster, Path dataDirectory, Mono<PostgresConnection> sessions)
+        implements Probe {
     public static final String NAME = "promotion";
 
     /** The function itself is not called here, because the server does not wait for us: it could end a pause that begins at that moment. */
@@ -50,6 +57,16 @@ public record PromotionProbe(String cluster, Path dataDirectory, Mono<PostgresCo
     }
 
     private void examine(ProbeReport report, String command) {
+        PinnedRepositories pinned = new PinnedRepositories(command);
+        List<String> unknown = pinned.unknownIn(configuration);
+        if (!unknown.isEmpty()) {
+            report.add(Finding.failed(NAME, FailureKind.USAGE, pinned.problem(unknown), pinned.remedy()));
+        } else if (!pinned.names().isEmpty()) {
+            report.warn(
+                    "restore_command asks only " + String.join(" and ", pinned.names())
+                            + ", so this standby does not follow when the repositories change",
+                    pinned.remedy());
+        }
         // Under Patroni, pre_promote does that job.
         if (!ShellLine.parse(command).words().contains("%r") && !StandbyConfiguration.isUnderPatroni(dataDirectory)) {
             report.warn(

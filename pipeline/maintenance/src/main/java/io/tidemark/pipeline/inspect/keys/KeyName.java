@@ -5,6 +5,7 @@ import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * A principal key as a user names it: by its name, by {@code PROVIDER:NAME}, or by its unique identifier. Names match as they
@@ -36,6 +37,14 @@ public record KeyName(String text, List<PrincipalKeyUse> uses) {
                         .filter(this::isNameOf)
                         .distinct()
                         .toList());
+    }
+
+    /** Whether a key of this name may be meant, where its provider is not known. */
+    public boolean mayBe(String name) {
+        return Stream.concat(
+                        Stream.of(text, text.substring(text.indexOf(':') + 1)),
+                        uses.stream().map(PrincipalKeyUse::key))
+                .anyMatch(own -> isSame("file", own, name) || isSame("kmip", own, name));
     }
 
     boolean isOf(PrincipalKeyUse use) {

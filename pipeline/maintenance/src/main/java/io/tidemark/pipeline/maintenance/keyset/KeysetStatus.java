@@ -3,6 +3,7 @@ package io.tidemark.pipeline.maintenance.keyset;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitList;
 
+import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.keys.GenerationProblem;
@@ -59,6 +60,33 @@ public record KeysetStatus(
         } catch (RuntimeException failure) {
             return new KeysetStatus(
                     root.name(), root.store().location(), 0, uuid, null, null, 0, generations, List.of(), failure);
+        }
+    }
+
+    /** Does the same, but asks for no key of an earlier generation if the newest one opens. */
+    public static KeysetStatus ofNewest(KeysetAccess access, KeyRoot root) {
+        try (OpenedKeyset opened = await(access.open(root.store(), root.marker()))) {
+            Generation used = opened.generation();
+            return opened.problems().isEmpty()
+                    ? new KeysetStatus(
+                            root.name(),
+                            root.store().location(),
+                            used.number(),
+                            used.cluster(),
+                            opened.derivations().rootHex(),
+                            opened.identity().description(),
+                            opened.remembered(),
+                            List.of(new GenerationStatus(
+                                    used.number(),
+                                    used,
+                                    opened.keyset().newestFirst().size(),
+                                    null,
+                                    used.recipients())),
+                            List.of(),
+                            null)
+                    : of(access, root);
+        } catch (RuntimeException failure) {
+            return of(access, root);
         }
     }
 

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -47,8 +48,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -68,6 +71,7 @@ public final class Reencryption {
     private final ReencryptionRequest request;
     private final Parts parts;
     private final List<Pass> passes = new ArrayList<>();
+    private ReencryptionReport.@Nullable Export exported;
 
     /** @param others the other repositories of the old configuration, by their names */
     public record Source(Repository repository, List<GenerationRecord> keys, Map<String, Mono<Repository>> others) {}
@@ -83,7 +87,8 @@ public final class Reencryption {
             Clock clock,
             SecureRandom random,
             Scheduler files,
-            Progress progress) {}
+            Progress progress,
+            ExportKeys.Access keys) {}
 
     public Reencryption(Source source, NewRepositories target, ReencryptionRequest request, Parts parts) {
         this.source = source;
@@ -97,12 +102,15 @@ public final class Reencryption {
         if (label != null) {
             return report(export(label), List.of());
         }
-        List<String> elsewhere = OtherSources.compare(source.repository(), source.others(), request);
+        OtherSources others = new OtherSources(source.repository(), source.others());
+        List<String> elsewhere = others.accepted(request);
         target.open(source.repository(), source.keys(), request);
         if (await(RepositoryOrigin.isFinished(target.first().store()))) {
+            others.requireNotBehind();
             return report(compare(), elsewhere);
         }
         if (request.finish()) {
+            others.requireNotBehind();
             return report(finish(), elsewhere);
         }
         pass(systems(), Selection::whole, EnumSet.of(Part.DATA));
@@ -117,12 +125,7 @@ public final class Reencryption {
                     throw new IntegrityFailed("backup " + label + " cannot be read: " + backup.problem());
                 }
                 if (backup.label().equals(label) && header != null) {
-                    target.open(source.repository(), source.keys(), request);
-                    Pass pass = pass(
-                            List.of(system),
-                            (one, any) -> Selection.export(one, system, header),
-                            EnumSet.of(Part.DATA, Part.STREAMED));
-                    return isSound(pass) ? finished(State.EXPORTED) : State.UNFINISHED;
+                    return export(system, header);
                 }
             }
         }
@@ -130,9 +133,27 @@ public final class Reencryption {
                 source.repository() + " has no complete backup " + label, "`tidemark info` lists the backups");
     }
 
+    private State export(Inventory system, ManifestLine.Header backup) {
+        Predicate<CatalogName> wanted = Selection.ofBackup(system, backup);
+        try (ExportKeys keys = new ExportKeys(source.repository(), parts.keys())) {
+            keys.open(backup.label(), wanted);
+            target.open(source.repository(), source.keys(), request);
+            keys.store(target.first());
+            Pass pass = pass(
+                    List.of(system),
+                    (one, any) -> Selection.export(one, system, backup, wanted.and(name -> !keys.replaces(name))),
+                    EnumSet.of(Part.DATA, Part.STREAMED));
+            if (!isSound(pass)) {
+                return State.UNFINISHED;
+            }
+            exported = ExportKeys.of(target.first(), backup);
+            return finished(State.EXPORTED);
+        }
+    }
+
     /** The second pass must find nothing new. */
     private State finish() {
-        OtherSources.requireNotBehind(source.repository(), source.others());
+
         Set<Part> all = EnumSet.of(Part.DATA, Part.STREAMED, Part.RECORD);
         if (!isSound(pass(systems(), Selection::whole, all))) {
             return State.UNFINISHED;
@@ -149,7 +170,7 @@ public final class Reencryption {
     }
 
     private State compare() {
-        OtherSources.requireNotBehind(source.repository(), source.others());
+
         List<Inventory> systems = systems();
         Pass pass = pass(systems, Selection::afterFinish, EnumSet.of(Part.DATA, Part.STREAMED));
         if (pass.objects.get() > 0) {
@@ -277,12 +298,11 @@ public final class Reencryption {
                 .with(
                         "cluster." + parts.cluster() + ".root",
                         pass.to.derivations().rootHex());
-        BackupLabel exported = request.backup();
+        BackupLabel only = request.backup();
         try (ZstdCompressCtx zstd = Compress.newContext(LEVEL);
-                NeededChunks needs = exported == null
+                NeededChunks needs = only == null
                         ? null
-                        : NeededChunks.of(
-                                pass.from.objects(), plan.system, exported, TemporaryDirectory.forLargeFiles())) {
+                        : NeededChunks.of(pass.from.objects(), plan.system, only, TemporaryDirectory.forLargeFiles())) {
             for (ManifestLine.Pack pack : plan.lacking()) {
                 LongPredicate isNeeded = needs == null ? any -> true : needs.offsets(pack)::contains;
                 pass.attempt(plan.oldName(pack), () -> {
@@ -352,6 +372,7 @@ public final class Reencryption {
                 elsewhere,
                 problems.named(),
                 problems.count(),
+                exported,
                 target.sheet(parts.cluster()));
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one run. Objects, bytes and backups are those of this run.
@@ -24,7 +25,17 @@ public record ReencryptionReport(
         @Message List<String> onlyElsewhere,
         @Message List<String> problems,
         long problemCount,
+        @Json.IfPresent @Nullable Export export,
         @Json.Hidden InitReport sheet) {
+    /**
+     * An exported backup.
+     *
+     * @param needs the principal keys of pg_tde without which its rows cannot be read; empty if it restores alone
+     * @param keepsInternalKeys false if a restore without the origin's principal keys must make new ones
+     */
+    public record Export(
+            BackupLabel backup, int postgres, boolean encrypted, boolean keepsInternalKeys, List<String> needs) {}
+
     public enum State {
         /** The new repository cannot be used yet. */
         UNFINISHED,

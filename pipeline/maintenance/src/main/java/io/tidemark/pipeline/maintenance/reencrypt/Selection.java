@@ -111,8 +111,12 @@ final class Selection {
                 namesUnreadable(pass, source));
     }
 
-    /** One backup, with the WAL that makes it consistent, and the key files of both. */
-    static Selection export(Pass pass, Inventory source, Header backup) {
+    static Selection export(Pass pass, Inventory source, Header backup, Predicate<CatalogName> data) {
+        return new Selection(pass, source, List.of(backup), data, /* hasUnreadableBackup= */ false);
+    }
+
+    /** Returns a test for the WAL that makes one backup consistent, and for the key files of both. */
+    static Predicate<CatalogName> ofBackup(Inventory source, Header backup) {
         SystemIdentifier system = source.system();
         WalSegmentSize size = backup.cluster().segmentSize();
         SortedSet<WalSegmentName> wal = new TreeSet<>();
@@ -145,17 +149,12 @@ final class Selection {
                         .ifPresent(others::add);
             }
         }
-        return new Selection(
-                pass,
-                source,
-                List.of(backup),
-                name -> {
-                    WalSegmentName segment = segment(name, size);
-                    return segment == null
-                            ? others.contains(name instanceof CatalogName.CaptureKeys keys ? keys.files() : name)
-                            : wal.contains(segment);
-                },
-                /* hasUnreadableBackup= */ false);
+        return name -> {
+            WalSegmentName segment = segment(name, size);
+            return segment == null
+                    ? others.contains(name instanceof CatalogName.CaptureKeys keys ? keys.files() : name)
+                    : wal.contains(segment);
+        };
     }
 
     static @Nullable WalSegmentName segment(CatalogName name, @Nullable WalSegmentSize size) {

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.catalog.heads;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -13,11 +12,13 @@ import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.catalog.text.JsonLines;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
+import reactor.core.publisher.Mono;
 
 /**
  * Says that a cluster no longer writes to a repository, so that an old recovery sheet does not restore old data in silence. It is for people:
@@ -26,21 +27,35 @@ import java.util.Optional;
  * @param places the repositories that stay
  */
 public record LeavingNotice(Instant time, List<String> places, String note) {
-    private static final String PREFIX = ObjectNames.KEYS + "notice.";
+    public static final String PREFIX = ObjectNames.KEYS + "notice.";
 
-    /** Returns the sentence of the newest notice; empty if the repository has none. A notice that cannot be read counts too. */
-    public static Optional<String> in(Repository repository) {
-        return awaitOptional(repository
-                .objects()
-                .names(PREFIX)
-                .takeLast(1)
-                .next()
+    /** Emits the sentence of the newest notice; nothing if the repository has none. A notice that cannot be read counts too. */
+    public static Mono<String> in(Repository repository) {
+        return newest(repository.store())
                 .flatMap(name -> SmallDocuments.read(repository.objects(), name, LeavingNotice::parse)
                         .map(notice -> notice.sentence(repository))
-                        .onErrorReturn(
-                                Unreadable::isAboutOneObject,
-                                repository + " has a notice that the cluster has left it, but " + name
-                                        + " cannot be read")));
+                        .onErrorReturn(Unreadable::isAboutOneObject, unread(repository.toString(), name)));
+    }
+
+    /** Does the same by the name alone, which needs no key. */
+    public static Mono<String> in(String repository, ObjectStore store) {
+        return newest(store).map(name -> unread("repository \"" + repository + "\"", name));
+    }
+
+    /**
+     * Emits the first notice if each of some repositories has one. Then none of them has the cluster's last commits. Restores, promotions and
+     * backups all decide by this.
+     */
+    public static Mono<String> ofAll(List<Mono<String>> each) {
+        return Mono.zip(each, notices -> (String) notices[0]);
+    }
+
+    private static Mono<ObjectName> newest(ObjectStore store) {
+        return store.list(PREFIX).map(StoredObject::name).takeLast(1).next();
+    }
+
+    private static String unread(String repository, ObjectName name) {
+        return repository + " has a notice that the cluster has left it, but " + name + " cannot be read";
     }
 
     private String sentence(Repository repository) {

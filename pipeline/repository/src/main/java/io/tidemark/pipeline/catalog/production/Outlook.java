@@ -1,7 +1,11 @@
 package io.tidemark.pipeline.catalog.production;
 
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
@@ -24,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param systems with their timelines, backups, damage and conflicting WAL
  * @param window that of production; null if the repository has nothing of it, or it is not known
  * @param unreachable why no restore finds its way to the latest state; null if one does
+ * @param notice null unless the cluster has left the repository
  */
 public record Outlook(
         Production production,
@@ -31,7 +36,8 @@ public record Outlook(
         @Nullable RecoveryWindow window,
         TimelinesInUse timelines,
         @Nullable RuntimeException unreachable,
-        Rehearsals rehearsals) {
+        Rehearsals rehearsals,
+        @Nullable String notice) {
     /** Fails with the store's errors. */
     public static Outlook of(
             SealedObjects objects,
@@ -62,14 +68,27 @@ public record Outlook(
                     reader.map(RecoveryReader::window).orElse(null),
                     reader.map(RecoveryReader::inUse).orElse(TimelinesInUse.NO_CHOICE),
                     null,
-                    rehearsals);
+                    rehearsals,
+                    null);
         } catch (IntegrityFailed | RefusedForSafety noWay) {
-            return new Outlook(production, systems, null, TimelinesInUse.NO_CHOICE, noWay, rehearsals);
+            return new Outlook(production, systems, null, TimelinesInUse.NO_CHOICE, noWay, rehearsals, null);
         }
     }
 
     public Outlook with(RecoveryWindow other) {
-        return new Outlook(production, systems, other, timelines, unreachable, rehearsals);
+        return new Outlook(production, systems, other, timelines, unreachable, rehearsals, notice);
+    }
+
+    /** Returns the same with the repository's notice, if it has one. */
+    public Outlook withNoticeOf(Repository repository) {
+        return new Outlook(
+                production,
+                systems,
+                window,
+                timelines,
+                unreachable,
+                rehearsals,
+                awaitOptional(LeavingNotice.in(repository)).orElse(null));
     }
 
     public List<WalSegmentName> missing() {

@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
@@ -54,6 +55,7 @@ public final class RepeatedLook {
     private Instant listed = Instant.MIN;
     private Instant recordsListed = Instant.MIN;
     private boolean isSmall = true;
+    private boolean hasNotice;
     private long records;
     private List<Inventory> systems = List.of();
     private final Map<SystemIdentifier, WalTail> tails = new HashMap<>();
@@ -145,6 +147,7 @@ public final class RepeatedLook {
         newestObject = Objects.requireNonNull(newest.get());
 
         isSmall = count.get() <= ONE_PAGE;
+        hasNotice = seen.keySet().stream().anyMatch(name -> name.startsWith(LeavingNotice.PREFIX));
         listed = now;
         recordsListed = now;
         try {
@@ -181,7 +184,8 @@ public final class RepeatedLook {
     }
 
     private List<String> recordPrefixes() {
-        List<String> prefixes = new ArrayList<>(List.of(Systems.ADMISSIONS, RehearsalName.PREFIX));
+        List<String> prefixes =
+                new ArrayList<>(List.of(Systems.ADMISSIONS, RehearsalName.PREFIX, LeavingNotice.PREFIX));
         Optional.ofNullable(production)
                 .filter(system -> systems.stream().noneMatch(one -> one.system().equals(system)))
                 .ifPresent(system -> prefixes.add(system + "/"));
@@ -232,7 +236,7 @@ public final class RepeatedLook {
         Production found = outlook.production();
         production = found.current() == null ? null : found.current().system();
         lastLocal = local;
-        last = outlook;
-        return outlook;
+        last = hasNotice ? outlook.withNoticeOf(repository) : outlook;
+        return last;
     }
 }

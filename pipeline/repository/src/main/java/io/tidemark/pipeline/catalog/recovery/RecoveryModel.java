@@ -67,7 +67,8 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
     public IntegrityFailed missingHistory(TimelineId timeline) {
         return new IntegrityFailed(
                 "missing: the history file of timeline " + timeline.number() + " (" + timeline + ".history)",
-                "known timelines: " + numbers(timelines.newestFirst()) + "; one of them is chosen with --timeline");
+                "known timelines: " + numbers(timelines.newestFirst())
+                        + "; one of them is chosen with --timeline. If a rule of the bucket has deleted the file, `tidemark init` puts it back from a spare");
     }
 
     /** Returns a text such as {@code 1, 2, 4}. */

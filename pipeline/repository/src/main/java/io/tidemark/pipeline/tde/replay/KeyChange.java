@@ -66,7 +66,7 @@ public record KeyChange(Lsn lsn, What what, long database, int provider, String 
     }
 
     /** Returns empty for records of other resource managers, and for records about relations. */
-    static Optional<KeyChange> of(WalRecord record) {
+    public static Optional<KeyChange> of(WalRecord record) {
         if (!record.resourceManager().equals(RmgrId.TDE)) {
             return Optional.empty();
         }

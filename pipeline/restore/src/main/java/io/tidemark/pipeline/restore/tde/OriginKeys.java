@@ -88,7 +88,7 @@ final class OriginKeys implements AutoCloseable {
                         missing -> new IntegrityFailed(
                                 "capture " + capture.capture()
                                         + " of pg_tde's files is missing, which the backup names",
-                                "another repository may have it: --repository; `tidemark copy` fills this one",
+                                "if a rule of the bucket has deleted it, `tidemark init` with the same --set options puts it back from a spare. Another repository may have it too: --repository; `tidemark copy` fills this one",
                                 missing)));
     }
 

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.engine.operation.promotion;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.standby.Lack;
+import io.tidemark.pipeline.archive.standby.PinnedRepositories;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
@@ -48,6 +50,7 @@ public final class Promotion {
     private static final int SEGMENTS_TO_COUNT = 64;
 
     private final Site site;
+    private final ClusterSettings cluster;
     private final Order order;
     private final Consumer<String> progress;
     private final Path directory;
@@ -68,9 +71,10 @@ public final class Promotion {
 
     /** @param progress gets sentences for people */
     public Promotion(Site site, ClusterSettings cluster, Order order, Consumer<String> progress) {
-        Origin origin = Origin.find(cluster.dataDirectory(), site.workingDirectory());
+        Origin origin = Origin.of(cluster);
         WalOperations operations = new WalOperations(site, cluster);
         this.site = site;
+        this.cluster = cluster;
         this.order = order;
         this.progress = progress;
         this.directory = origin.directory();
@@ -94,6 +98,7 @@ public final class Promotion {
                 if (!PromotionFiles.lock(lock)) {
                     throw new Busy("another promote is running for " + directory, "wait for its end");
                 }
+                List<Lack> afterLeaving = requireArchiveInUse();
                 List<Lack> givenUp = prepare(server);
                 server.putBack();
                 // Patroni does not take back a request that waits, even after another node has become the leader.
@@ -106,7 +111,9 @@ public final class Promotion {
                     promote(server);
                     givenUp = lostAfterAll(server, givenUp);
                 }
-                return result(server, givenUp);
+                return result(
+                        server,
+                        Stream.concat(afterLeaving.stream(), givenUp.stream()).toList());
             }
         } catch (IOException e) {
             throw new PostgresFailed(
@@ -135,6 +142,25 @@ public final class Promotion {
                     "the server on " + directory + " has a recovery target, or is not a standby",
                     "let its recovery end; if it has paused at its target, SELECT pg_wal_replay_resume(); promotes it");
         }
+    }
+
+    /** Refuses a standby that was forgotten when the repositories changed. Returns what {@code --force} gives up then. */
+    private List<Lack> requireArchiveInUse() throws IOException {
+        PinnedRepositories pinned = new StandbyConfiguration(directory).pinned();
+        List<String> unknown = pinned.unknownIn(site.configuration());
+        if (!unknown.isEmpty() && !order.isForced()) {
+            throw new RefusedForSafety(pinned.problem(unknown), pinned.remedy());
+        }
+        Optional<String> notice = awaitOptional(archive.notice());
+        if (notice.isPresent() && !order.isForced()) {
+            throw new RefusedForSafety(
+                    "the standby is not promoted, because its configuration does not lead to the last commits: "
+                            + notice.get(),
+                    "give this host the present configuration of cluster " + cluster.name()
+                            + ", and run this command again. " + ShownCommand.of("promote", "--force")
+                            + " gives the later commits up");
+        }
+        return notice.map(Lack::unknown).stream().toList();
     }
 
     /** Returns what the options allow to give up. */

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
@@ -69,10 +70,11 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
             List<AuditedSystem> keys,
             Rehearsals rehearsals,
             Production production,
-            long freeBytes) {
+            long freeBytes,
+            @Nullable String notice) {
         private Contents with(Production all) {
             return new Contents(
-                    info, recoverable, packs, notes, keys, rehearsals.only(all::isSubjectOf), all, freeBytes);
+                    info, recoverable, packs, notes, keys, rehearsals.only(all::isSubjectOf), all, freeBytes, notice);
         }
 
         public Outlook outlook() {
@@ -88,7 +90,8 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
                             .map(why -> new IntegrityFailed(
                                     "the recovery window cannot be determined: " + why, "run `tidemark check`"))
                             .orElse(null),
-                    rehearsals);
+                    rehearsals,
+                    notice);
         }
     }
 
@@ -185,7 +188,8 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
                 keys == Keys.AUDITED ? new KeyAudit().brief(opened, info) : List.of(),
                 Rehearsals.ifAllowed(opened.objects(), site.clock().instant(), production::isSubjectOf),
                 production,
-                opened.freeBytes());
+                opened.freeBytes(),
+                awaitOptional(LeavingNotice.in(opened)).orElse(null));
     }
 
     /** Reports the backup from each repository that has it. Fails if none has. */

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.json.Json;
@@ -37,6 +38,23 @@ public record ExtractOperation(
             List<String> otherTables,
             long restoredBytes,
             @Json.IfPresent @Nullable String wholeDatabase) {}
+
+    /** Returns the request for the database that it names, or else for the one in which the statement ran. */
+    public static RestoreRequest inDatabase(RestoreRequest request, @Nullable TurningPoint point) {
+        String found = point == null ? null : point.removed().databaseName();
+        List<String> named = request.goal().databases();
+        if (found == null || named.contains(found)) {
+            return request;
+        }
+        if (named.isEmpty()) {
+            return request.with(List.of(found), request.destination().keys());
+        }
+        // The same name in another database may have met the same fate later. Then this moment would be too late.
+        throw new RefusedForSafety(
+                "--before has found its statement in database " + found + ", and the table is in " + named.get(0),
+                "write the database before the name in --before too: " + named.get(0)
+                        + ".SCHEMA.TABLE; or give the moment with --lsn or --time");
+    }
 
     /**
      * @param request names the database of the tables, or none if it is not known

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -35,6 +36,14 @@ public record UndoOperation(
             BackupLabel backup,
             long restoredBytes,
             @Json.IfPresent @Nullable String wholeDatabase) {}
+
+    public static void requireRows(UndoneStatement statement) {
+        if (statement.rows().isEmpty()) {
+            throw new RefusedForSafety(
+                    "--undo reverses changes of rows, and cannot bring back what was dropped or truncated",
+                    "leave --undo out, and add --table NAME: the file then has the whole table as it was before");
+        }
+    }
 
     /** @param request its target is just before the commit of the transaction */
     public Undone run(RestoreRequest request, long xid, Undo.Request asked) {

@@ -6,7 +6,6 @@ import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.heads.IndexDocument;
-import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.catalog.text.JsonLines;
 import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.probe.ProbeReport;
@@ -16,22 +15,19 @@ import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.RepositoryKeyring;
 import io.tidemark.pipeline.maintenance.init.InitReport;
-import io.tidemark.pipeline.maintenance.reencrypt.OtherSources;
 import io.tidemark.sinks.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps the recovery sheet true: records what the last one named, compares that with today, and marks a repository that the cluster leaves. */
+/** Keeps the recovery sheet true: records what the last one named, and compares that with today. */
 public record SheetOperation(Site site, ClusterSettings cluster) {
 
     /** Returns the facts for a sheet. Only the first repository must answer. */
@@ -106,36 +102,6 @@ public record SheetOperation(Site site, ClusterSettings cluster) {
         }
     }
 
-    /** Stores a notice in a repository, and returns its sentence. Refuses while the first of the others lacks something. */
-    public String leave(RepositorySettings left, String note) {
-        List<RepositorySettings> others = repositories().stream()
-                .filter(one -> !one.name().equals(left.name()))
-                .toList();
-        if (!others.isEmpty()) {
-            try (Repository staying = open(others.get(0))) {
-                OtherSources.requireNotBehind(staying, Map.of(left.name(), site.open(cluster, left)));
-            }
-        } else if (note.isBlank()) {
-            throw new RefusedForSafety(
-                    "the cluster has no other repository",
-                    "add the new one first: docs/operate/repositories.md. If the cluster is retired, say so with --note");
-        }
-        try (Repository repository = open(left)) {
-            new LeavingNotice(
-                            site.clock().instant(),
-                            others.stream().map(this::address).toList(),
-                            note)
-                    .store(repository.objects());
-            return LeavingNotice.in(repository).orElseThrow();
-        }
-    }
-
-    public void comeBack(RepositorySettings left) {
-        try (Repository repository = open(left)) {
-            LeavingNotice.removeAll(repository.objects());
-        }
-    }
-
     /** A configuration without recipients does not describe the site, but only a way into one repository. */
     private boolean isForRecovery() {
         return site.configuration().keys().recipients().isEmpty();
@@ -150,7 +116,7 @@ public record SheetOperation(Site site, ClusterSettings cluster) {
                 .toList();
     }
 
-    private String address(RepositorySettings repository) {
+    public String address(RepositorySettings repository) {
         return repository.place().of(cluster.name())
                 + (repository.place() instanceof RepositoryPlace.Bucket bucket
                                 && bucket.s3().endpoint() != null

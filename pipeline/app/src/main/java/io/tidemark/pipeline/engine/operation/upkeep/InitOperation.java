@@ -25,6 +25,7 @@ import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.init.InitTarget;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.init.MountPoints;
+import io.tidemark.pipeline.tde.BackupSpares;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +49,11 @@ public record InitOperation(Site site, ClusterSettings cluster) {
                 throw gone(repository);
             }
         }
+    }
+
+    /** Returns whether each repository has been made. */
+    public boolean isDone() {
+        return repositories().stream().allMatch(one -> await(site.hasMarker(cluster, one)));
     }
 
     private boolean hasKeyset(RepositorySettings repository) {
@@ -112,7 +118,12 @@ public record InitOperation(Site site, ClusterSettings cluster) {
                         site.clock(),
                         site.random())
                 .run(targets, recoveryKey);
-        repositories().forEach(new KeysOperation(site, cluster)::renewSpare);
+        for (RepositorySettings settings : repositories()) {
+            try (Repository repository = await(site.open(cluster, settings))) {
+                access.spares(repository.store()).renew(repository, site.clock().instant());
+                new BackupSpares(repository, site.events(cluster)).putBack();
+            }
+        }
         return report;
     }
 

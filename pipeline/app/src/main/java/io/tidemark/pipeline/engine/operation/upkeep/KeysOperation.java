@@ -65,7 +65,7 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
         return report;
     }
 
-    void renewSpare(RepositorySettings settings) {
+    private void renewSpare(RepositorySettings settings) {
         try (Repository repository = await(site.open(cluster, settings))) {
             site.keysets(cluster)
                     .spares(repository.store())

@@ -1,34 +1,128 @@
 package io.tidemark.pipeline.engine.operation.upkeep;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
+import io.tidemark.pipeline.catalog.CaptureMemory;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.CopyOperation;
 import io.tidemark.pipeline.engine.operation.SettingsToSave;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.GenerationRecord;
+import io.tidemark.pipeline.keys.RepositoryOrigin;
 import io.tidemark.pipeline.maintenance.init.InitTarget;
 import io.tidemark.pipeline.maintenance.init.MountPoints;
+import io.tidemark.pipeline.maintenance.reencrypt.ExportKeys;
 import io.tidemark.pipeline.maintenance.reencrypt.NewRepositories;
 import io.tidemark.pipeline.maintenance.reencrypt.Reencryption;
 import io.tidemark.pipeline.maintenance.reencrypt.ReencryptionReport;
 import io.tidemark.pipeline.maintenance.reencrypt.ReencryptionRequest;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.tde.Captures;
 import io.tidemark.sinks.ReadOnlyStore;
+import io.tidemark.sinks.StoreException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /** Re-encrypts a cluster's repository into the repositories of another configuration. */
 public record ReencryptOperation(Site site, ClusterSettings cluster, Site newSite) {
-    public ReencryptionReport run(ReencryptionRequest request, Progress progress) {
+    /**
+     * @param otherClusters those that still have their history only in the old repositories, or may have. They still need the old configuration
+     *     and the old keys
+     * @param withoutNotice why an old repository could not be marked as left
+     */
+    public record Result(
+            @Json.Inline ReencryptionReport report,
+            List<String> otherClusters,
+            @Message List<String> withoutNotice) {}
+
+    public Result run(ReencryptionRequest request, Progress progress) {
+        ReencryptionReport report = copy(request, progress);
+        if (request.backup() != null) {
+            return new Result(report, List.of(), List.of());
+        }
+        boolean isFinished = report.state() != ReencryptionReport.State.UNFINISHED
+                && report.state() != ReencryptionReport.State.STILL_WRITTEN;
+        return new Result(
+                report,
+                site.configuration().clusters().values().stream()
+                        .filter(other -> !other.equals(cluster) && !hasMoved(other))
+                        .map(ClusterSettings::name)
+                        .toList(),
+                isFinished ? leaveNotices() : List.of());
+    }
+
+    private boolean hasMoved(ClusterSettings other) {
+        ClusterSettings moved = newSite.configuration().clusters().get(other.name());
+        try {
+            if (site.configuration().repositories(List.of()).stream()
+                    .noneMatch(old ->
+                            await(site.ask(other, old, store -> store.list("").hasElements())))) {
+                return true;
+            }
+            return moved != null
+                    && await(newSite.ask(
+                            moved,
+                            newSite.configuration().repositories(List.of()).get(0),
+                            RepositoryOrigin::isFinished));
+        } catch (StoreException | TidemarkException unknown) {
+            return false;
+        }
+    }
+
+    /** The notice has no addresses, because a thief can read it. Returns the failures. */
+    private List<String> leaveNotices() {
+        List<String> failures = new ArrayList<>();
+        for (RepositorySettings settings : site.configuration().repositories(List.of())) {
+            try (Repository old = await(site.open(cluster, settings))) {
+                if (awaitOptional(LeavingNotice.in(old)).isEmpty()) {
+                    new LeavingNotice(
+                                    site.clock().instant(),
+                                    List.of(),
+                                    "its history was re-encrypted, and a newer recovery sheet names the new place")
+                            .store(old.objects());
+                }
+            } catch (StoreException | TidemarkException failure) {
+                failures.add("repository \"" + settings.name() + "\": " + SystemWords.of(failure));
+            }
+        }
+        return failures;
+    }
+
+    private ExportKeys.Access exportKeys(ClusterSettings newCluster) {
+        boolean keeps = cluster.tde().state() != TdeSettings.State.OFF
+                && Stream.of(cluster, newCluster)
+                        .allMatch(one -> one.tde().internalKeys() == TdeSettings.InternalKeys.KEPT);
+        return new ExportKeys.Access(
+                keeps ? site.principalKeys(cluster, cluster.dataDirectory()) : null,
+                capture -> new Captures(
+                        capture.system(),
+                        capture.node(),
+                        "tidemark " + ProductVersion.text(),
+                        new Compress(site.configuration().compression().level(), site.cpu()),
+                        CaptureMemory.none(),
+                        site.clock()));
+    }
+
+    private ReencryptionReport copy(ReencryptionRequest request, Progress progress) {
         ClusterSettings newCluster = newSite.configuration().cluster(cluster.name());
         List<RepositorySettings> newPlaces = newSite.configuration().repositories(List.of());
         newPlaces.forEach(this::requireOtherPlace);
@@ -65,7 +159,8 @@ public record ReencryptOperation(Site site, ClusterSettings cluster, Site newSit
                                     site.clock(),
                                     site.random(),
                                     site.files(),
-                                    progress))
+                                    progress,
+                                    exportKeys(newCluster)))
                     .run();
         }
     }

@@ -58,8 +58,8 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
             Share share,
             Repairing repairing,
             VerifyRequest.Digests digests) {
-        /** Returns the options for everything that no run has verified since a time. */
-        public static Options allSince(Instant time) {
+        /** Returns the options for everything that no run has verified since a time; null for everything. */
+        public static Options allSince(@Nullable Instant time) {
             return new Options(null, time, null, Share.WHOLE, Repairing.NO, VerifyRequest.Digests.SAMPLED);
         }
     }

@@ -1,21 +1,15 @@
-package io.tidemark.pipeline.cli.restore;
-
-import static io.tidemark.pipeline.control.Await.awaitDone;
+package io.tidemark.pipeline.engine.operation.restore;
 
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.adoption.RestoredServer;
-import io.tidemark.pipeline.extras.setup.LocalServer;
+import io.tidemark.pipeline.engine.operation.saved.RestoredServer;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,13 +27,13 @@ import java.util.stream.Stream;
  * {@code restore --take-over}: looks for signs of the old host before a server takes its place. Two primaries would split the
  * application's commits between them. An idle server leaves no sign, so the user has to confirm too.
  */
-record OldHost(CommandContext context, RestorePlan plan) {
+public record OldHost(RestorePlan plan) {
     /** A server that has archived so recently may only be between two segments. */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
     /** Returns whether the directory has a restore whose recovery has not ended. Fails if a server runs there. */
-    static boolean wasInterrupted(Path directory) {
-        if (Files.isReadable(directory) && LocalServer.runsIn(directory)) {
+    public static boolean wasInterrupted(Path directory) {
+        if (Files.isReadable(directory) && runsIn(directory)) {
             throw new RefusedForSafety(
                     "a server runs in " + directory,
                     "if an interrupted --take-over has started it, its log says when the recovery has ended: go on with `tidemark setup --adopt`"
@@ -49,8 +43,16 @@ record OldHost(CommandContext context, RestorePlan plan) {
                 && Files.exists(directory.resolve("global/pg_control"));
     }
 
+    private static boolean runsIn(Path directory) {
+        try {
+            return RunningServer.on(directory).isPresent();
+        } catch (IOException e) {
+            throw new UsageError("cannot look at " + directory + ": " + SystemWords.of(e), e);
+        }
+    }
+
     /** Fails if a primary of this cluster runs on this host. Returns a sentence about the last sign of the old host. */
-    String signs() {
+    String signs(Instant now) {
         try {
             for (Path other : ServerSigns.dataDirectories()) {
                 if (isPrimaryOfTheCluster(other)) {
@@ -69,10 +71,10 @@ record OldHost(CommandContext context, RestorePlan plan) {
                 .filter(Objects::nonNull)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        Duration silence = Duration.between(last, context.clock().instant());
+        Duration silence = Duration.between(last, now);
         return "old host    its last sign in the repository is of "
                 + TargetTime.print(last.truncatedTo(ChronoUnit.SECONDS), ZoneId.systemDefault()) + ", "
-                + Amounts.time(silence.isNegative() ? Duration.ZERO : silence) + " ago"
+                + WaitingWal.time(silence.isNegative() ? Duration.ZERO : silence) + " ago"
                 + (silence.compareTo(RECENT) < 0 ? ": IT MAY STILL BE RUNNING" : ". An idle server leaves no signs");
     }
 
@@ -83,14 +85,6 @@ record OldHost(CommandContext context, RestorePlan plan) {
         }
         RestoredServer server = RestoredServer.in(directory);
         return !server.isCopy() && !server.isInRecovery();
-    }
-
-    void confirm() {
-        awaitDone(Confirmation.at(context)
-                .ask(
-                        "restore --take-over",
-                        "Is the old primary stopped for good, and has no standby taken its place?",
-                        "nothing was restored"));
     }
 
     /** Fails if WAL has arrived since the plan was made. The server would not have its commits, and their writer may still run. */
@@ -105,19 +99,5 @@ record OldHost(CommandContext context, RestorePlan plan) {
                             + " The server in " + plan.directory() + " was not started",
                     "do not start it. Stop the other server for good, and run this command again");
         }
-    }
-
-    /** Returns the line with the second command of a disaster recovery. */
-    String next() {
-        return Printable.of("next        "
-                + ShownCommand.of(
-                                "setup",
-                                "--adopt",
-                                "--cluster",
-                                context.cluster().name(),
-                                "--data-directory",
-                                plan.directory())
-                        .line()
-                + "    # this server has no backups until then");
     }
 }

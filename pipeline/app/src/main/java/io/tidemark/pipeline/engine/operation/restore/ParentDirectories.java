@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.cli.restore;
+package io.tidemark.pipeline.engine.operation.restore;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** @param made the parents of a data directory that were missing, the innermost first */
-record ParentDirectories(List<Path> made) {
+public record ParentDirectories(List<Path> made) {
 
     /** Makes them, as initdb and pg_basebackup do. */
-    static ParentDirectories of(Path dataDirectory) {
+    public static ParentDirectories of(Path dataDirectory) {
         List<Path> missing = Stream.iterate(
                         dataDirectory.normalize().getParent(),
                         one -> one != null && !Files.isDirectory(one),
@@ -32,7 +32,7 @@ record ParentDirectories(List<Path> made) {
     }
 
     /** Leaves nothing behind after a dry run or a refusal. */
-    void removeEmpty() {
+    public void removeEmpty() {
         try {
             for (Path directory : made) {
                 Files.delete(directory);

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.extras.adoption;
+package io.tidemark.pipeline.engine.operation.saved;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.extras.adoption;
+package io.tidemark.pipeline.engine.operation.saved;
 
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.CronExpression;
@@ -76,7 +76,7 @@ public final class OfferedSettings {
         return place;
     }
 
-    static boolean isValid(String key, String value) {
+    public static boolean isValid(String key, String value) {
         return KEY.matcher(key).matches()
                 && Settings.of(Setting.split(key)).isPresent()
                 && new ConfigurationDraft().setLines(key, value).isEmpty();
@@ -122,7 +122,7 @@ public final class OfferedSettings {
         return key.equals(group) || key.startsWith(group + ".");
     }
 
-    static boolean hasAnyOf(Collection<String> keys, String group) {
+    public static boolean hasAnyOf(Collection<String> keys, String group) {
         return keys.stream().anyMatch(key -> isIn(key, group));
     }
 
@@ -141,7 +141,7 @@ public final class OfferedSettings {
     }
 
     /** Returns the value of a valid setting. */
-    static Object parsed(String key, String value) {
+    public static Object parsed(String key, String value) {
         return Settings.of(Setting.split(key)).orElseThrow().type().parse(value).orElseThrow();
     }
 }

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine.operation;
+package io.tidemark.pipeline.engine.operation.restore;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;

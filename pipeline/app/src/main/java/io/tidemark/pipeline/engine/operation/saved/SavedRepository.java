@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.extras.adoption;
+package io.tidemark.pipeline.engine.operation.saved;
 
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
@@ -23,7 +23,7 @@ public record SavedRepository(String name, Map<String, String> settings) {
             EffectiveConfiguration configuration, SavedSettings saved, String cluster) {
         Map<String, String> given = new HashMap<>();
         configuration.lines().stream()
-                .filter(line -> !line.origin().equals("default"))
+                .filter(line -> line.origin().isGiven())
                 .forEach(line -> given.put(line.key(), line.value()));
         Map<String, SavedRepository> missing = new LinkedHashMap<>();
         new OfferedSettings(saved, cluster, given).sensitive().forEach((key, value) -> {

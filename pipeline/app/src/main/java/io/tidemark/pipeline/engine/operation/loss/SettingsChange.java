@@ -1,0 +1,57 @@
+package io.tidemark.pipeline.engine.operation.loss;
+
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import java.time.Duration;
+import reactor.core.publisher.Mono;
+
+/** Judges a change of the configuration file. The next archive_command reads the file, so a valid change can still stop archiving. */
+public record SettingsChange(Site site, EffectiveConfiguration before, Configuration after) {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    /** Blocks. */
+    public void requireArchivingGoesOn() {
+        Configuration old = before.configuration();
+        if (after.repositories().isEmpty() && !old.repositories().isEmpty()) {
+            throw new RefusedForSafety(
+                    "no repository would be left, and archiving would stop",
+                    "add the new one first: docs/operate/repositories.md");
+        }
+        for (ClusterSettings cluster : old.clusters().values()) {
+            ClusterSettings changed = after.clusters().get(cluster.name());
+            String root = changed == null ? null : changed.root();
+            if (root != null && !root.equals(cluster.root())) {
+                old.repositories().values().stream()
+                        .filter(one -> after.repositories().values().stream()
+                                .anyMatch(kept -> kept.place().equals(one.place())))
+                        .forEach(one -> requireRoot(cluster, one, root));
+            }
+        }
+    }
+
+    /** A repository that does not open today proves nothing: the new root may be what it needs. */
+    private void requireRoot(ClusterSettings cluster, RepositorySettings settings, String root) {
+        Site present = site.with(before, Occasion.COMMAND, event -> {});
+        try (Repository repository = awaitOptional(Mono.defer(() -> present.open(cluster, settings))
+                        .timeout(PATIENCE, site.files())
+                        .onErrorComplete())
+                .orElse(null)) {
+            if (repository != null && !repository.derivations().rootHex().equalsIgnoreCase(root)) {
+                throw new RefusedForSafety(
+                        repository + " has the root " + repository.derivations().rootHex()
+                                + ", so archiving would stop",
+                        "the root of an export or of a re-encrypted repository belongs only into the configuration that names that one. If you suspect a forged keyset, edit the file itself");
+            }
+        } finally {
+            present.close();
+        }
+    }
+}
