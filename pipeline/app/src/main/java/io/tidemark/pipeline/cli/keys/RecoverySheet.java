@@ -146,7 +146,7 @@ public final class RecoverySheet {
                                             " --set " + Printable.of(ShellWord.of(line.key() + "=" + line.shown())))
                                     .collect(Collectors.joining()));
         }
-        lines.add("Send the key on another way than the export.");
+        lines.add("Do not send the key together with the export.");
         return lines;
     }
 

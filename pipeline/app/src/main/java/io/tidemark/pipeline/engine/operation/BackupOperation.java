@@ -12,7 +12,6 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.DirectoryBackup;
 import io.tidemark.pipeline.backup.OnlineBackup;
-import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
@@ -33,7 +32,6 @@ import io.tidemark.pipeline.catalog.text.JsonLines;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.MemoryBudget;
@@ -44,7 +42,6 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
@@ -52,7 +49,6 @@ import io.tidemark.pipeline.maintenance.repair.LockReport;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.pgwal.GivenUpWal;
-import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -234,7 +230,11 @@ public final class BackupOperation {
 
     private OnlineBackup online(OnlineBackup.Request request, Progress progress, String claim) {
         return new OnlineBackup(
-                parts(progress, claim), this::place, site.postgres(), site.connection(cluster), request);
+                parts(progress, claim),
+                new ServerPlace(site, cluster)::of,
+                site.postgres(),
+                site.connection(cluster),
+                request);
     }
 
     /** Returns what a backup of a stopped server's directory would contain. */
@@ -262,31 +262,6 @@ public final class BackupOperation {
             // The backup reports that.
         }
         return new DirectoryBackup(parts(progress, claim), new Node(site.node(cluster, source)), cluster.configFiles());
-    }
-
-    private OnlineBackup.Site place(OnlineServer server) {
-        Path configured = cluster.dataDirectory();
-        Path candidate = configured == null && server.where().startsWith("/")
-                ? server.dataDirectory().orElse(null)
-                : configured;
-        Path directory = candidate != null && server.isAt(candidate) ? candidate : null;
-        boolean hasKeys = directory != null && Files.isReadable(directory.resolve(TdeFiles.DIRECTORY));
-        return new OnlineBackup.Site(node(server), directory, hasKeys ? directory : null, cluster.configFiles());
-    }
-
-    /** The data directory of a server may be on another machine. */
-    private Node node(OnlineServer server) {
-        Path configured = cluster.dataDirectory();
-        boolean local = server.where().startsWith("/");
-        if (cluster.node() != null || configured != null || local) {
-            Path known = configured == null ? server.dataDirectory().orElse(Path.of("/")) : configured;
-            return new Node(site.node(cluster, known));
-        }
-        Path there = server.dataDirectory()
-                .orElseThrow(() -> new UsageError(
-                        "the node has no name: " + server.where() + " does not say where its data directory is",
-                        "name it: cluster." + cluster.name() + ".node"));
-        return new Node(NodeName.of(server.where().replaceFirst(":[0-9]+$", ""), there));
     }
 
     private BackupParts parts(Progress progress, String claim) {

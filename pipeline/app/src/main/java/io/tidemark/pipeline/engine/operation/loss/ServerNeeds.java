@@ -208,7 +208,7 @@ final class ServerNeeds {
                 .map(backup -> backup.label().time())
                 .min(Instant::compareTo)
                 .orElseThrow()
-                .plus(checkpointTimeout.multipliedBy(3));
+                .plusSeconds(3 * checkpointTimeout.toSeconds());
         return standbys.size() > localStandbys && site.clock().instant().isBefore(settled)
                 ? Optional.of("until " + settled + ", " + standby.text(0)
                         + " may replay WAL from before the oldest backup if it crashes")

@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.engine.operation.promotion;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.Origin;
@@ -98,8 +100,11 @@ public final class Promotion {
                 if (!PromotionFiles.lock(lock)) {
                     throw new Busy("another promote is running for " + directory, "wait for its end");
                 }
-                List<Lack> afterLeaving = requireArchiveInUse();
-                List<Lack> givenUp = prepare(server);
+                // A store that is away costs its time limit only once.
+                Lsn replayed = server.state().replayed();
+                var first = await(Mono.zip(
+                        sequential(this::requireArchiveInUse), sequential(() -> archive.lacksAfter(replayed, 1))));
+                List<Lack> givenUp = prepare(server, first.getT2());
                 server.putBack();
                 // Patroni does not take back a request that waits, even after another node has become the leader.
                 if (order.onlyPrepares()
@@ -113,7 +118,7 @@ public final class Promotion {
                 }
                 return result(
                         server,
-                        Stream.concat(afterLeaving.stream(), givenUp.stream()).toList());
+                        Stream.concat(first.getT1().stream(), givenUp.stream()).toList());
             }
         } catch (IOException e) {
             throw new PostgresFailed(
@@ -164,11 +169,11 @@ public final class Promotion {
     }
 
     /** Returns what the options allow to give up. */
-    private List<Lack> prepare(ReplayControl server) throws IOException {
+    private List<Lack> prepare(ReplayControl server, List<Lack> found) throws IOException {
         Optional<PromotionFiles.Wait> waiting = files.waiting();
         boolean hasReplayEnded = waiting.filter(wait -> wait.stage() == PromotionFiles.Stage.AFTER_REPLAY)
                 .isPresent();
-        List<Lack> lacks = lacks(server, 1);
+        List<Lack> lacks = found;
         Lsn seen = Collections.max(List.of(
                 Lack.reach(lacks), waiting.map(PromotionFiles.Wait::reach).orElse(Lsn.INVALID)));
         if (Lack.reach(lacks).isValid()) {
