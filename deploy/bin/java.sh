@@ -144,4 +144,5 @@ set -f
 set -- -Xshare:auto -Xlog:disable -XX:+UseSerialGC -XX:-UsePerfData -XX:+DisableAttachMechanism $options \
     -Djava.library.path="$natives" -Dtidemark.launcher="$place/${self##*/}" ${TIDEMARK_JAVA_OPTS:-} \
     -cp "${class_path#:}" io.tidemark.pipeline.Main "$@"
+[ -z "$left_directory" ] || set -- -Duser.dir="$left_directory" "$@"
 [ ! -f "$archive" ] || set -- -XX:SharedArchiveFile="$archive" "$@"

@@ -486,6 +486,19 @@ final class LauncherTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"/bin/sh", "/bin/bash"})
+    void workingDirectoryThatIsGone_isLeft_andRelativePathsLeadNowhere(String shell)
+            throws IOException, InterruptedException {
+        Launch.Ended ended = told("property:user.dir say:0 exit:0", "info")
+                .with("GONE", directory.resolve("gone").toString())
+                .through("mkdir \"$GONE\" && cd \"$GONE\" && rmdir \"$GONE\" && exec " + shell + " \"$@\"")
+                .run();
+
+        assertThat(ended.code()).as(ended.said()).isZero();
+        assertThat(ended.said()).contains("user.dir=/proc/deleted-working-directory");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"sh -n", "dash -n", "bash --posix -n", "shellcheck -s sh -x -P SCRIPTDIR"})
     void script_passesSyntaxChecksAndShellcheck(String checker) throws IOException, InterruptedException {
         int code = checked(checker);
