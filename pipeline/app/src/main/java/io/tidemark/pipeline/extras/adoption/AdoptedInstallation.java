@@ -14,6 +14,7 @@ import io.tidemark.pipeline.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
 import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
+import io.tidemark.pipeline.extras.setup.HostZone;
 import io.tidemark.pipeline.extras.setup.KeyFiles;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -211,7 +212,7 @@ public final class AdoptedInstallation {
                 .forEach(one -> settings.putIfAbsent(own + "node", one.getValue()));
         if (from.saved().values().isEmpty()
                 && !(from.keepsFile() && hasAnyOf(present.keySet(), "cluster." + from.cluster()))) {
-            settings.putIfAbsent(own + "time-zone", ZoneId.systemDefault().getId());
+            settings.putIfAbsent(own + "time-zone", HostZone.name(ZoneId.systemDefault()));
             settings.putIfAbsent(own + "backup.schedule", NewInstallation.SCHEDULE);
             if (!from.keepsFile()) {
                 settings.putIfAbsent("backup.format", Integer.toString(from.backupFormat()));

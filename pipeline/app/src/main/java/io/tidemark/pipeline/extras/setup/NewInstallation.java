@@ -95,7 +95,7 @@ public final class NewInstallation {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put(own + "data-directory", server.dataDirectory().toString());
         settings.put(own + "connection", server.connection());
-        settings.put(own + "time-zone", ZoneId.systemDefault().getId());
+        settings.put(own + "time-zone", HostZone.name(ZoneId.systemDefault()));
         settings.put(own + "backup.schedule", SCHEDULE);
         if (given.stream().noneMatch(assignment -> assignment.startsWith(own + "retention."))) {
             settings.put(own + "retention.window", WINDOW);
