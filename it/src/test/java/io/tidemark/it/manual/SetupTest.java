@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +90,41 @@ final class SetupTest {
                 tidemark("rehearse", "--pg-bin", programs().toString(), "--set", "cluster.main.rehearse.amcheck=off");
         assertThat(rehearsal.exit()).as(rehearsal.said()).isZero();
         restoreBy(sheet, safe.resolve("moved.key"));
+    }
+
+    /** As after a take-over, the archiver is in an attempt with the old command. It fails while setup waits. */
+    @Test
+    void attemptOfTheArchiver_fromBeforeTheRepair_doesNotFailSetup() throws Exception {
+        start();
+        setUpInTwoRuns("--repository", cluster.newDirectory("backups").toString());
+        Path begun = etc.resolve("begun");
+        Path waits = etc.resolve("waits");
+        try (Connection session = server.connect()) {
+            String command = Cluster.text(session, "SHOW archive_command");
+            alter("SET archive_command = 'trap \"\" HUP; touch " + begun + "; until [ -e " + waits
+                    + " ]; do sleep 0.1; done; false'");
+            Cluster.execute(session, "SELECT pg_reload_conf()");
+            ledger.write(session, 5);
+            Cluster.execute(session, "SELECT pg_switch_wal()");
+            Cluster.await(server, () -> Files.exists(begun), "the old command runs");
+            alter("SET archive_command = $$" + command + "$$");
+            Cluster.execute(session, "SELECT pg_reload_conf()");
+
+            CompletableFuture<Programs.Outcome> setup = CompletableFuture.supplyAsync(this::setup);
+            String sleepers = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+            while (!setup.isDone() && Cluster.text(session, sleepers).equals("0")) {
+                Cluster.execute(session, "SELECT pg_sleep(0.1)");
+            }
+            boolean hasWaited = !setup.isDone();
+            Files.createFile(waits);
+
+            assertThat(hasWaited)
+                    .as("setup waits for the result of the attempt")
+                    .isTrue();
+            assertThat(setup.get().exit()).as(setup.get().said()).isZero();
+            assertThat(Cluster.text(session, "SELECT last_archived_time > last_failed_time FROM pg_stat_archiver"))
+                    .isEqualTo("t");
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +67,20 @@ public final class RunningDaemon {
 
     /** Tells the daemon to stop, and waits until it has ended. Returns false if no daemon listens. */
     public boolean stop() {
-        if (!ask(List.of(Reception.DAEMON, Reception.STOP), line -> {})) {
+        return stop(List.of(Reception.DAEMON, Reception.STOP));
+    }
+
+    /** Does the same for a daemon that a command has started. The service stays, and so does a daemon that does not answer. */
+    public void stopInBackground() {
+        try {
+            var unused = stop(List.of(Reception.DAEMON, Reception.STOP, Reception.IF_BACKGROUND));
+        } catch (TidemarkException stays) {
+            // Commands do what it declines, and check reports that.
+        }
+    }
+
+    private boolean stop(List<String> request) {
+        if (!ask(request, line -> {})) {
             return false;
         }
         for (int looks = 0; isThere(); looks++) {

@@ -13,6 +13,8 @@ import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.config.RecipientSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
+import io.tidemark.pipeline.daemon.RunningDaemon;
+import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.adoption.AdoptedInstallation;
@@ -99,6 +101,8 @@ final class Adoption {
         admitThisHost(reachable);
         AdoptedInstallation taken = installation(trust);
         taken.write();
+        // The daemon of the restore has the settings of the sheet, and the recovery key in its memory.
+        new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files()).stopInBackground();
         ExitCode end;
         try {
             end = steps(taken).finish(SetupSteps.Backup.ADOPTING);

@@ -30,6 +30,7 @@ import io.tidemark.pipeline.engine.operation.saved.RestoredServer;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.extras.setup.ArchiveSettings;
+import io.tidemark.pipeline.extras.setup.ArchiverRetry;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
@@ -341,7 +342,7 @@ final class SetupSteps {
     private ExitCode checkAndBackUp(Backup backup) {
         boolean hasBackup = backup == Backup.IF_NONE && hasBackup();
         inSession(session -> {
-            ArchiveSettings.wakeArchiver(session);
+            new ArchiverRetry(session).awaitResult();
             return session;
         });
         ServiceStep service = ServiceStep.of(context, cluster);

@@ -122,7 +122,8 @@ public final class OtherServices implements Disposable {
                 || place instanceof RepositoryPlace.Sftp
                 || (place instanceof RepositoryPlace.Bucket bucket
                         && bucket.identity() instanceof RepositoryPlace.BucketIdentity.KeyPair
-                        && bucket.s3().region() != null);
+                        // With an endpoint, the environment is not asked for a region.
+                        && (bucket.s3().region() != null || bucket.s3().endpoint() != null));
     }
 
     private static Map<Path, Optional<FileStamp>> stamps(EffectiveConfiguration configuration) {

@@ -27,7 +27,6 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
             "('archive_mode', 'archive_command', 'archive_library', 'archive_timeout', 'wal_level', 'max_wal_senders', 'pg_tde.wal_encrypt')";
     private static final String COMMAND = "archive_command";
     private static final String MODE = "archive_mode";
-    private static final int CATCH_UP_SECONDS = 20;
 
     /** While archiving is off, the server shows this in place of archive_command. */
     private static final String HIDDEN = "(disabled)";
@@ -150,28 +149,6 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
                             + "'",
                     "if that archive needs no more WAL: ALTER SYSTEM SET archive_command = ''; then run setup again");
         }
-    }
-
-    /**
-     * Wakes an archiver whose last attempt has failed, and waits some seconds until it has caught up. A command that was set before the repository
-     * existed, as under Patroni, has failed until now, and PostgreSQL would sleep for a minute.
-     */
-    public static void wakeArchiver(PostgresConnection session) {
-        if (!isTrue(
-                session,
-                "SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_catalog.pg_stat_archiver")) {
-            return;
-        }
-        awaitDone(session.query("SELECT pg_catalog.pg_reload_conf()"));
-        String waiting =
-                "SELECT pg_catalog.count(*) > 0 FROM pg_catalog.pg_ls_archive_statusdir() WHERE name LIKE '%.ready'";
-        for (int seconds = 0; seconds < CATCH_UP_SECONDS && isTrue(session, waiting); seconds++) {
-            awaitDone(session.query("SELECT pg_catalog.pg_sleep(1)"));
-        }
-    }
-
-    private static boolean isTrue(PostgresConnection session, String sql) {
-        return "t".equals(await(session.query(sql)).single().text(0));
     }
 
     /** Writes settings into postgresql.auto.conf, and reloads. */

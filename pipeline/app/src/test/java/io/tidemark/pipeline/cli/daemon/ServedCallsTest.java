@@ -186,6 +186,19 @@ final class ServedCallsTest {
         assertThat(opened).isEmpty();
     }
 
+    @Test
+    void callers_withAnEndpointAndNoRegion_areServed() throws IOException {
+        Path secret = Files.writeString(Files.createTempFile(directory, "secret", ""), "of-a-test");
+        try (ScriptedHttp store = new ScriptedHttp(call -> ScriptedHttp.Reply.of(404, ""))) {
+            assertThat(push(
+                            "--set", "repository.far.s3.bucket=far-away",
+                            "--set", "repository.far.s3.endpoint=" + store.endpoint(),
+                            "--set", "repository.far.s3.access-key=file:" + secret,
+                            "--set", "repository.far.s3.secret-key=file:" + secret))
+                    .isInstanceOf(CallOutcome.Ended.class);
+        }
+    }
+
     /** A service may use more memory than a command, and show its metrics at another address than the file says. */
     @Test
     void callers_whoseOtherSettingsChangeNothingOfTheArchive_areAnswered() {
