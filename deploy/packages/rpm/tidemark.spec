@@ -21,7 +21,7 @@ Requires: %{tidemark_libraries}
 Requires: /bin/sh coreutils findutils grep
 Requires(pre): coreutils shadow-utils
 Requires(posttrans): coreutils findutils
-Requires(preun): coreutils grep
+Requires(preun): coreutils grep util-linux
 # If root runs the demo, it needs setpriv.
 Recommends: util-linux
 
@@ -58,6 +58,7 @@ fi
 %preun
 # Only a removal stops the daemons.
 if [ "$1" = 0 ]; then
+    /usr/lib/tidemark/versions may-remove || exit 1
     [ ! -d /run/systemd/system ] || systemctl disable --now tidemark.service >/dev/null 2>&1 || true
     /usr/lib/tidemark/versions stop-daemons
 fi

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ public final class Daemon {
     private static final Duration LOOK_AT_FILES = Duration.ofSeconds(5);
     private static final Duration QUIET = Duration.ofSeconds(30);
     private static final Duration TO_END = Duration.ofSeconds(3);
+    /** A backup that hangs must not keep an old version, which starts no more jobs, for ever. */
+    private static final Duration FOR_BACKUPS = Duration.ofHours(12);
+
     private static final String NOTIFY = "systemd-notify";
 
     private final DaemonSetup setup;
@@ -45,6 +49,7 @@ public final class Daemon {
     private final ConfigurationWatch configuration;
     private final ServedServers servers;
     private final Sinks.One<End> over = Sinks.one();
+    private @Nullable Instant updateSeen;
 
     /**
      * @param failure makes the process end with an error, so that the service manager starts it again; null for a normal end
@@ -91,8 +96,20 @@ public final class Daemon {
         end(new End(why, null));
     }
 
-    /** Ends the daemon with an error after an upgrade, so that the service manager starts the new version. */
-    private void endForNewVersion() {
+    /**
+     * Ends the daemon with exit code 8 after an update, so that the service manager starts the new version. A running backup may finish
+     * first, if its files are still there. Blocks.
+     */
+    private synchronized void endForNewVersion(OwnInstallation installation) {
+        if (!work.finishBackups() && installation.isUnchanged()) {
+            if (updateSeen == null) {
+                updateSeen = clock.instant();
+                events.report(Event.of(DaemonEvent.UPDATE_WAITS));
+            }
+            if (clock.instant().isBefore(updateSeen.plus(FOR_BACKUPS))) {
+                return;
+            }
+        }
         String why = "its program was changed after it had started";
         end(new End(why, new RefusedForSafety("the daemon ends: " + why, "start it again")));
     }
@@ -147,7 +164,14 @@ public final class Daemon {
         List<StatusReport> reports = new ArrayList<>(List.<StatusReport>of(() -> self, configuration, () -> count));
         reports.addAll(work.reports());
         Reception reception = new Reception(
-                setup.kind(), installation, work, reports, servers, count, this::end, this::endForNewVersion);
+                setup.kind(),
+                installation,
+                work,
+                reports,
+                servers,
+                count,
+                this::end,
+                () -> endForNewVersion(installation));
         return Listener.open(setup.place(), reception, files, timer);
     }
 
@@ -155,7 +179,7 @@ public final class Daemon {
         events.report(Event.of(DaemonEvent.READY).with("socket", setup.place().socket()));
         Mono<End> end = Mono.firstWithSignal(
                 over.asMono()
-                        .delayUntil(reason -> Mono.fromRunnable(this::allowNextStart)
+                        .delayUntil(reason -> Mono.fromRunnable(() -> prepareNextStart(reason))
                                 .subscribeOn(files)
                                 .timeout(TO_END, timer)
                                 .onErrorComplete()),
@@ -181,10 +205,16 @@ public final class Daemon {
                 });
     }
 
-    /** Commands pause between two starts only because a daemon may fail each time. This one has not failed. */
-    private void allowNextStart() {
+    /**
+     * Commands pause between two starts only because a daemon may fail each time. This one has not failed. But if systemd starts a new
+     * version now, a daemon in the background would only delay it.
+     */
+    private void prepareNextStart(End reason) {
         try {
             Files.deleteIfExists(setup.place().lastStart());
+            if (reason.failure() != null && systemd.isListening()) {
+                Files.createFile(setup.place().lastStart());
+            }
         } catch (IOException stays) {
             // The next daemon starts a minute after this one.
         }
@@ -228,9 +258,9 @@ public final class Daemon {
     }
 
     /** Ends the daemon after an upgrade, even if nobody calls it: scheduled backups must be taken by the installed version. */
-    private void giveWay(OwnInstallation installation) {
-        if (installation.isReplaced()) {
-            endForNewVersion();
+    private synchronized void giveWay(OwnInstallation installation) {
+        if (updateSeen != null || installation.isReplaced()) {
+            endForNewVersion(installation);
         }
     }
 

@@ -24,5 +24,8 @@ final class DaemonEvent {
             new EventKind("TM-DMN-008", Severity.DEBUG, "no daemon was started in the background");
     static final EventKind WITHOUT_EFFECT = new EventKind("TM-DMN-009", Severity.WARN, "a setting has no effect");
 
+    static final EventKind UPDATE_WAITS = new EventKind(
+            "TM-DMN-010", Severity.INFO, "a new version is installed, and starts when the running backup has ended");
+
     private DaemonEvent() {}
 }

@@ -20,6 +20,9 @@ public interface DaemonWork extends CallHandler {
     /** Returns the parts that this work adds to {@code daemon status}, in order. */
     List<StatusReport> reports();
 
+    /** Lets no more scheduled jobs begin, and returns whether all backups have ended. The daemon asks until they have. */
+    boolean finishBackups();
+
     /** Ends background work. All calls have been cancelled before. The daemon waits for a few seconds. */
     Mono<Void> end();
 }

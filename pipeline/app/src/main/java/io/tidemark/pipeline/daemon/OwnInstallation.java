@@ -31,9 +31,12 @@ record OwnInstallation(
 
     private static Map<String, String> jars(Path directory) throws IOException {
         Map<String, String> found = new HashMap<>();
+        boolean isBesideOthers = current(directory) != null;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
             for (Path file : files) {
-                found.put(file.getFileName().toString(), ReadFileState.of(file));
+                found.put(
+                        file.getFileName().toString(),
+                        isBesideOthers ? ReadFileState.ofHardLink(file) : ReadFileState.of(file));
             }
         }
         return found;

@@ -22,4 +22,9 @@ final class ReadFileState {
             return e.getClass().getSimpleName();
         }
     }
+
+    /** Leaves out the time of the inode, which changes when a package manager adds or removes another link to the file. Blocks. */
+    static String ofHardLink(Path file) throws IOException {
+        return new TreeMap<>(Files.readAttributes(file, "unix:ino,size,lastModifiedTime")).toString();
+    }
 }

@@ -29,7 +29,12 @@ public final class Systemd {
         this.events = events;
     }
 
-    private boolean isListening() {
+    boolean isListening() {
+        return listens(environment);
+    }
+
+    /** Returns whether a process with these variables is a service that reports to systemd. */
+    public static boolean listens(Map<String, String> environment) {
         return !environment.getOrDefault("NOTIFY_SOCKET", "").isEmpty();
     }
 

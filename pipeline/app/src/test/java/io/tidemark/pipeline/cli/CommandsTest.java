@@ -125,7 +125,7 @@ final class CommandsTest {
     void everyCommand_isAVerbOrAGroupOfVerbs_andTheDaemonBoth() {
         for (CommandLine line : all(Commands.commandLine())) {
             if (line.getCommand() instanceof DaemonCommand) {
-                assertThat(line.getSubcommands()).containsOnlyKeys("status", "pause", "stop");
+                assertThat(line.getSubcommands()).containsOnlyKeys("status", "pause", "stop", "may-remove");
                 continue;
             }
             assertThat(line.getCommand() instanceof Verb)

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -57,6 +59,12 @@ final class DaemonTest {
     /** Accepts every configuration except one with a repository "bad", and answers each call with exit code 0. */
     private static final class Work implements DaemonWork {
         private final List<EffectiveConfiguration> configured = new CopyOnWriteArrayList<>();
+        private volatile boolean takesBackup;
+
+        @Override
+        public boolean finishBackups() {
+            return !takesBackup;
+        }
 
         @Override
         public void configure(EffectiveConfiguration configuration) {
@@ -272,6 +280,30 @@ final class DaemonTest {
                 .as("so that the service manager starts the new one")
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("its program was changed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void update_waitsForARunningBackup_butNotForEver(boolean hangs) throws Exception {
+        libraries = Files.createDirectories(directory.resolve("0.1/lib"));
+        Files.createDirectories(directory.resolve("0.2/lib"));
+        Path jar = Files.writeString(libraries.resolve("pipeline.jar"), "one");
+        Path ofPackageManager = Files.createLink(directory.resolve("packaged.jar"), jar);
+        Path link = Files.createSymbolicLink(directory.resolve("current"), Path.of("0.1"));
+        Started service = new Started(Kind.SERVICE, place);
+        service.work.takesBackup = true;
+        awaitAnswer(place);
+
+        Files.delete(ofPackageManager);
+        Files.delete(link);
+        Files.createSymbolicLink(link, Path.of("0.2"));
+
+        passUntil(() -> events.stream().anyMatch(event -> event.kind().equals(DaemonEvent.UPDATE_WAITS)));
+        assertThat(ask(place, "daemon", "ping")).isPresent();
+        service.work.takesBackup = hangs;
+        timer.advanceTimeBy(Duration.ofHours(hangs ? 12 : 0));
+        passUntil(() -> service.ended.getCount() == 0);
+        assertThat(service.failure).isInstanceOf(RefusedForSafety.class);
     }
 
     /** A command of the old version may start a daemon after the link has changed. */

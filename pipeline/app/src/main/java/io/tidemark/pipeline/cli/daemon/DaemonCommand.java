@@ -29,7 +29,12 @@ import picocli.CommandLine.Option;
                         + " Without it each batch of segments starts Java. Commands start one in the background by themselves; as a service"
                         + " it is always there.",
         footer = {"tidemark daemon", "tidemark daemon status", "tidemark daemon stop"},
-        subcommands = {DaemonStatusCommand.class, DaemonPauseCommand.class, DaemonStopCommand.class})
+        subcommands = {
+            DaemonStatusCommand.class,
+            DaemonPauseCommand.class,
+            DaemonStopCommand.class,
+            MayRemoveCommand.class
+        })
 public final class DaemonCommand implements Verb {
     @Option(
             names = "--background",

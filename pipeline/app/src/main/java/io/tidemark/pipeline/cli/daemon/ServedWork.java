@@ -19,6 +19,7 @@ import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Site;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -29,6 +30,9 @@ import reactor.core.publisher.Mono;
  * The work of the daemon under the valid configuration: it answers calls, counts for the metrics, takes scheduled backups, and streams WAL.
  */
 final class ServedWork implements DaemonWork {
+    /** The daemon has three seconds to end, and a job is killed after two. */
+    private static final Duration FOR_JOBS = Duration.ofMillis(2500);
+
     private final Site daemon;
     private final RecentWarnings events;
     private final FileNotes notes;
@@ -107,20 +111,31 @@ final class ServedWork implements DaemonWork {
     }
 
     @Override
+    public boolean finishBackups() {
+        return schedules == null || schedules.finishBackups();
+    }
+
+    @Override
     public Mono<Void> end() {
         looking.dispose();
-        receivers.dispose();
         if (port != null) {
             port.dispose();
         }
-        Mono<Void> backups = notifications.end().and(schedules == null ? Mono.empty() : schedules.end());
+        // Commits may wait for the receivers, so these work while jobs and notifications end.
+        return notifications
+                .end()
+                .and(schedules == null ? Mono.empty() : schedules.end())
+                .timeout(FOR_JOBS, daemon.files())
+                .onErrorComplete()
+                .then(Mono.<Void>fromRunnable(this::endServices).subscribeOn(daemon.files()));
+    }
+
+    private void endServices() {
+        receivers.dispose();
         Served now = served;
-        return now == null
-                ? backups
-                : backups.and(Mono.fromRunnable(() -> {
-                            now.service().dispose();
-                            others.dispose();
-                        })
-                        .subscribeOn(daemon.files()));
+        if (now != null) {
+            now.service().dispose();
+            others.dispose();
+        }
     }
 }

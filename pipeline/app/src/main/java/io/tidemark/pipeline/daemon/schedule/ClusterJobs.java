@@ -62,6 +62,11 @@ final class ClusterJobs {
         }
     }
 
+    boolean takesBackup() {
+        ClusterSchedule schedule = schedules.get(JobKind.BACKUP);
+        return schedule != null && schedule.isRunning();
+    }
+
     /** Cancels all running jobs. */
     void stop() {
         schedules.values().forEach(ClusterSchedule::stop);

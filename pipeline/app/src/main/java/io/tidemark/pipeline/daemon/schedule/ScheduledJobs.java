@@ -6,6 +6,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ScheduleRules;
+import io.tidemark.pipeline.daemon.Systemd;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.engine.Engine;
@@ -13,10 +14,12 @@ import io.tidemark.pipeline.engine.FileThreads;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.postgres.PostmasterPid;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +36,11 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     /** How long the service on a primary waits, so that one on a standby can start first. */
     private static final Duration FOR_A_STANDBY = Duration.ofMinutes(10);
 
+    /** How long after the start of the service a cluster's jobs wait for its server, which systemd may start later. */
+    private static final Duration FOR_THE_SERVER = Duration.ofMinutes(5);
+
+    private final Instant serversExpected;
+    private final Map<String, Path> dataDirectories = new ConcurrentHashMap<>();
     private final Engine engine;
     private final EventLog events;
     private final Map<String, ClusterJobs> schedules = new ConcurrentHashMap<>();
@@ -53,6 +61,8 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
         // Waiting for a child must not take a thread from archiving.
         this.jobs = new JobProcesses(command, new FileThreads("jobs"));
         this.engine = engine;
+        this.serversExpected =
+                Systemd.listens(System.getenv()) ? engine.clock().instant().plus(FOR_THE_SERVER) : Instant.MIN;
         this.events = events;
         this.looking = engine.files()
                 .schedulePeriodically(this::look, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
@@ -85,6 +95,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
         EventLog ofCluster = events.ofCluster(name);
         EventLog log = event -> ofCluster.report(event.with(hints.getOrDefault(name, ClusterHints.NONE)));
         Path data = cluster.dataDirectory();
+        dataDirectories.compute(name, (any, before) -> data);
         Duration drawn = drawn(
                 cluster.schedule().randomDelay(),
                 cluster.name() + "/" + (data == null ? "" : site.node(cluster, data)));
@@ -113,8 +124,24 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private void look() {
         schedules.forEach((name, own) -> {
             own.pauseUntil(requireNonNull(pauses.get(name)).end());
-            own.look();
+            if (!awaitsServer(dataDirectories.get(name))) {
+                own.look();
+            }
         });
+    }
+
+    private boolean awaitsServer(@Nullable Path data) {
+        return data != null
+                && engine.clock().instant().isBefore(serversExpected)
+                && PostmasterPid.ifReadable(data)
+                        .filter(PostmasterPid::hasStarted)
+                        .isEmpty();
+    }
+
+    /** Starts no more jobs, and returns whether all backups have ended. */
+    public boolean finishBackups() {
+        looking.dispose();
+        return schedules.values().stream().noneMatch(ClusterJobs::takesBackup);
     }
 
     @Override
