@@ -6,6 +6,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Repositories;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.daemon.units.Systemctl;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.ChildServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -56,7 +57,9 @@ final class AdoptionTest {
                     cluster.directory().relativize(cluster.repository("second")).toString());
             assertThat(adopt(0, server, "--yes", "--trust-saved=yes", "--rotate-keys"))
                     .contains(
-                            "repositories  first, second", "systemctl enable --now tidemark", "all commits wait until");
+                            "repositories  first, second",
+                            Systemctl.serviceCommand().orElse("tidemark daemon    #"),
+                            "all commits wait until");
             assertThat(onNewHost(0, "keys", "status"))
                     .containsPattern("generation  1  for other keys.*\n +recipient ")
                     .contains("generation  3  2 keys");

@@ -2,6 +2,7 @@ package io.tidemark.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.daemon.units.Systemctl;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp.Reply;
@@ -83,7 +84,9 @@ final class LostHost implements AutoCloseable {
         String said = must(adopt + " --trust-saved yes");
 
         assertThat(said)
-                .contains("missing         " + url + ", for notify.webhook", "systemctl enable --now tidemark")
+                .contains(
+                        "missing         " + url + ", for notify.webhook",
+                        Systemctl.serviceCommand().orElse("tidemark daemon    #"))
                 .doesNotContain(SECRET, "not adopted");
         assertThat(backups()).as("an adoption expires nothing").isEqualTo(2);
         assertThat(must("cat $TIDEMARK_CONFIG")).contains("format: 2").doesNotContain("recovery-key");

@@ -141,7 +141,7 @@ final class TwoClustersTest {
 
         assertThat(second.sheet)
                 .containsPattern("tidemark rehearse .*--cluster sales")
-                .doesNotContain("systemctl enable");
+                .doesNotContain("systemctl enable", "tidemark daemon    #");
         assertThat(Files.readAllLines(product().configuration()))
                 .containsSubsequence(before.lines().toList());
     }
@@ -165,7 +165,7 @@ final class TwoClustersTest {
         assertThat(host.productWith("own.yaml", own).run("check", "--dry-run").said())
                 .containsPattern(
                         "FAIL +schedule .*the service reads " + product().configuration())
-                .doesNotContain("systemctl enable");
+                .doesNotContain("systemctl enable", "tidemark daemon    #");
     }
 
     private void failOver() throws Exception {

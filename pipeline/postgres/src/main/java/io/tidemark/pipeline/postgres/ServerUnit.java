@@ -39,6 +39,17 @@ public record ServerUnit(Path processes, Function<List<String>, Optional<String>
                 .flatMap(pid -> command(verb, pid));
     }
 
+    /** Returns the system's service in whose control group a process runs, even if it is not the main one. */
+    public Optional<String> around(long pid) {
+        Matcher group = GROUP.matcher(groupsOf(pid));
+        return group.find() && !group.group(1).contains("/user@") ? Optional.of(group.group(2)) : Optional.empty();
+    }
+
+    /** Returns whether the process exists, and this user may see its control groups. */
+    public boolean sees(long pid) {
+        return !groupsOf(pid).isEmpty();
+    }
+
     private Optional<String> command(String verb, long pid) {
         Matcher group = GROUP.matcher(groupsOf(pid));
         if (!group.find()) {

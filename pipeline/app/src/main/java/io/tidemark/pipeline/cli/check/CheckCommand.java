@@ -113,6 +113,7 @@ public final class CheckCommand implements Verb {
                                 context.installation().libraries().resolve("tidemark-client"),
                                 service.status()),
                         report -> new NotifyProbe(new Destinations(context.site()), service).examine(report),
+                        new UnitProbe(context.configuration(), cluster),
                         finding -> {
                             if (isExpected.test(finding)) {
                                 return;

@@ -5,6 +5,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.DaemonRules;
+import io.tidemark.pipeline.daemon.units.Systemctl;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ record DaemonProbe(DaemonRules rules, Path client, Mono<String> status) implemen
         } else if (rules.start() == DaemonRules.Start.NEVER) {
             report.warn(
                     "no daemon of this user answers, and daemon.start is never" + SLOW,
-                    "start the service (systemctl start tidemark), or leave daemon.start at auto");
+                    Systemctl.serviceAdvice() + ", or leave daemon.start at auto");
         } else {
             report.ok("none runs now; the next archive-push or archive-get starts one");
         }

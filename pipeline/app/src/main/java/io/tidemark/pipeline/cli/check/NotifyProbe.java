@@ -4,6 +4,7 @@ import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.daemon.notify.Destinations;
+import io.tidemark.pipeline.daemon.units.Systemctl;
 import io.tidemark.pipeline.failure.TidemarkException;
 
 /** Checks whether the configured notifications would be sent. It sends none. */
@@ -19,7 +20,7 @@ record NotifyProbe(Destinations destinations, ServiceProbe service) implements P
         if (!service.runs()) {
             report.warn(
                     "notifications are configured, but this user has no service running to send them",
-                    "start the service: systemctl enable --now tidemark");
+                    Systemctl.serviceAdvice());
         } else if (!service.readsThisFile()) {
             report.warn(
                     "notifications are configured in " + service.file() + ", but the service reads another file",

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
+import io.tidemark.pipeline.daemon.units.Systemctl;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.ShownCommand;
@@ -42,7 +43,7 @@ public record ServiceProbe(ClusterSettings cluster, Path file, Mono<String> stat
             report.fail(
                     FailureKind.USAGE,
                     scheduled + "this user has no service running to take them",
-                    "start the service (systemctl enable --now tidemark), or remove the schedule and run `tidemark backup` from cron");
+                    Systemctl.serviceAdvice() + ", or remove the schedule and run `tidemark backup` from cron");
         } else if (other.isPresent()) {
             report.fail(
                     FailureKind.USAGE,

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.TdeSettings;
+import io.tidemark.pipeline.daemon.units.ServerService;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import io.tidemark.pipeline.engine.text.Printable;
@@ -192,6 +193,8 @@ public final class RecoverySheet {
             lines.add("This cluster runs under Patroni, which these two commands do not start. Keep patroni.yml with");
             lines.add(
                     "this sheet, and follow \"After the loss of all nodes\" in docs/platforms/patroni-with-a-kms.md.");
+        } else {
+            lines.addAll(handOver(data));
         }
         lines.add("");
         lines.add("This sheet may be old. To ask the repository for today's version and data directory,");
@@ -217,6 +220,15 @@ public final class RecoverySheet {
         lines.add("  " + newPrincipalKey(report, configuration) + " \\");
         lines.add("    --set keys.provider.keyring.file=/PATH/keyring");
         return lines;
+    }
+
+    private static List<String> handOver(@Nullable Path data) {
+        return Optional.ofNullable(data)
+                .flatMap(directory -> ServerService.of(directory).handOver())
+                .map(command ->
+                        List.of("Last, as a user with sudo, " + ServerService.HAND_OVER, "  " + Printable.of(command)))
+                .orElse(List.of(
+                        "Under systemd, also run the command that setup prints to hand the server over to its unit."));
     }
 
     private static List<String> command(String options, List<String> settings) {

@@ -344,14 +344,11 @@ public final class RestoreCommand implements Verb, GroupedOptions {
             if (takeOver) {
                 context.console().report(Weight.NEEDS_A_PERSON).println(adoption(context, done.plan()));
             }
+            RestoreText.showHandOver(context, done.plan());
         } else if (isForPatroni) {
             report.println("next        Patroni starts the server");
         } else {
-            report.println(Printable.of("next        start PostgreSQL, which "
-                    + (plan.request().destination().standby() == null
-                            ? "recovers to the target:"
-                            : "stays a standby:")));
-            report.println(Printable.of("            " + command));
+            RestoreText.showStart(report, done.plan(), command);
         }
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.daemon.units.ServerService;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.plan.PlanText;
@@ -55,5 +56,22 @@ record RestoreText(boolean verbose) {
                 .distinct()
                 .forEach(remark ->
                         context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
+    }
+
+    /** @param command starts the server, if it has no unit of systemd */
+    static void showStart(Output report, RestorePlan plan, String command) {
+        report.println("next        start PostgreSQL, which "
+                + (plan.request().destination().standby() == null ? "recovers to the target:" : "stays a standby:"));
+        report.println(Printable.of(
+                "            " + ServerService.of(plan.directory()).start().orElse(command)));
+    }
+
+    /** A server that this command has started belongs to the user's login. */
+    static void showHandOver(CommandContext context, RestorePlan plan) {
+        ServerService.of(plan.directory()).neededHandOver().ifPresent(command -> {
+            Output report = context.console().report(Weight.NEEDS_A_PERSON);
+            report.println("then        " + ServerService.HAND_OVER);
+            report.println(Printable.of("            " + command));
+        });
     }
 }

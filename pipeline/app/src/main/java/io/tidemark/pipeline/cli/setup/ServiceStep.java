@@ -8,6 +8,10 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.daemon.units.ServerService;
+import io.tidemark.pipeline.daemon.units.Systemctl;
+import io.tidemark.pipeline.daemon.units.UnitOrder;
+import io.tidemark.pipeline.engine.operation.CheckOperation;
 import io.tidemark.pipeline.host.ShellWord;
 import java.nio.file.Path;
 import java.util.Map;
@@ -19,9 +23,10 @@ record ServiceStep(CommandContext context, ClusterSettings cluster, ServiceProbe
         return new ServiceStep(context, cluster, ServiceProbe.of(context));
     }
 
-    /** Returns whether the finding ends when the service is started, so that it must not hold up the first backup. */
+    /** Returns whether the finding ends with the commands that are printed here, so that it must not hold up the first backup. */
     boolean willMend(Finding finding) {
         return finding.probe().equals("schedule")
+                || finding.probe().equals(CheckOperation.UNITS)
                 || (finding.probe().equals(SynchronousProbe.NAME) || finding.concern() == Concern.RECEIVER_STOPPED)
                         && streamsLater();
     }
@@ -40,8 +45,26 @@ record ServiceStep(CommandContext context, ClusterSettings cluster, ServiceProbe
         return other.isPresent();
     }
 
-    /** Prints how to start the service, if this cluster needs it. */
+    /** Prints what root has to do. The service comes first, because commits may be waiting for it. */
     void print() {
+        printStart();
+        UnitOrder order = UnitOrder.of(context.configuration(), cluster);
+        if (!order.missing().isEmpty()) {
+            line("next", "order the units, so that the last segment is archived at shutdown:");
+            order.commands().forEach(command -> line("", command));
+        }
+        Optional.ofNullable(order.reversed())
+                .ifPresent(unit -> line(
+                        "WARNING", "tidemark.service must not be ordered after " + unit + ": see `tidemark check`"));
+        Optional.ofNullable(cluster.dataDirectory())
+                .flatMap(data -> ServerService.of(data).neededHandOver())
+                .ifPresent(command -> {
+                    line("next", ServerService.HAND_OVER);
+                    line("", command);
+                });
+    }
+
+    private void printStart() {
         if (service.runs()) {
             if (cluster.schedule().isSet()) {
                 line("schedule", "the running service takes the scheduled backups");
@@ -49,7 +72,9 @@ record ServiceStep(CommandContext context, ClusterSettings cluster, ServiceProbe
         } else if (cluster.schedule().isSet() || streamsLater()) {
             line(
                     "next",
-                    "sudo systemctl enable --now tidemark    # the service "
+                    Systemctl.serviceCommand()
+                                    .map(command -> command + "    # the service ")
+                                    .orElse("tidemark daemon    # keep it running: as the service, it ")
                             + (cluster.schedule().isSet() ? "takes the scheduled backups" : "streams the WAL"));
             if (streamsLater() && cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
                 line(

@@ -67,6 +67,9 @@ import reactor.core.publisher.Mono;
 
 /** Checks everything that archiving, backup and restore of one cluster need. To add a probe, write a class and a line here. */
 public final class CheckOperation {
+    /** The name of the probe for systemd. */
+    public static final String UNITS = "systemd";
+
     /** Two probes end this much before the deadline, so that their reports are not lost. */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
@@ -92,12 +95,14 @@ public final class CheckOperation {
      * @param archiveCommand that the server should have
      * @param scheduled checks whether a service on this host takes the cluster's backups
      * @param notifications checks whether a service sends the configured messages
+     * @param units checks how systemd starts and stops the server
      */
     public void run(
             ExpectedCommand archiveCommand,
             Probe scheduled,
             Probe daemon,
             Probe notifications,
+            Probe units,
             Consumer<Finding> findings) {
         List<RepositorySettings> settings = site.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
@@ -124,6 +129,7 @@ public final class CheckOperation {
             run.add("schedule", scheduled);
         }
         run.add("daemon", daemon);
+        run.add(UNITS, units);
         if (site.configuration().notifications().hasReceiver()) {
             run.add("notifications", notifications);
         }

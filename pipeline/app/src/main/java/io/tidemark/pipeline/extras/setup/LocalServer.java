@@ -2,6 +2,7 @@ package io.tidemark.pipeline.extras.setup;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.daemon.units.ServerService;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
@@ -46,6 +47,9 @@ public record LocalServer(Path dataDirectory, String connection) {
                                             "no server runs in " + data,
                                             "start it, and run setup again. If a major upgrade has replaced it, start the new server and add --new-system")));
             address.put("dbname", "postgres");
+            // In a container, the same user may have another name, or none.
+            String role = System.getenv().getOrDefault("PGUSER", "");
+            address.put("user", role.isEmpty() ? System.getProperty("user.name") : role);
             return new LocalServer(data, connection == null ? ConnectionSettings.text(address) : connection);
         } catch (IOException e) {
             throw new UsageError(
@@ -129,7 +133,9 @@ public record LocalServer(Path dataDirectory, String connection) {
 
     /** Returns the command that restarts the server. */
     public String restartCommand() {
-        return restartCommand(ServerUnit.onThisHost());
+        return ServerService.of(dataDirectory)
+                .neededHandOver()
+                .orElseGet(() -> restartCommand(ServerUnit.onThisHost()));
     }
 
     String restartCommand(ServerUnit unit) {

@@ -98,7 +98,7 @@ public final class MountPoints {
     }
 
     /** Resolves the links in the part of the path that exists. */
-    private static Path real(Path directory) {
+    public static Path real(Path directory) {
         try {
             return directory.toRealPath();
         } catch (IOException notThere) {
