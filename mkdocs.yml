@@ -97,6 +97,8 @@ nav:
       - platforms/google-cloud.md
       - platforms/sftp.md
       - platforms/proxies.md
+      - platforms/systemd.md
+      - platforms/containers.md
       - platforms/patroni.md
       - platforms/patroni-with-a-kms.md
       - platforms/kubernetes.md

@@ -21,7 +21,7 @@ LIVE = "it/tiers/pg_tde.txt"
 # If root runs .ci/full, no test may be skipped for one of these.
 PROVIDED = re.compile(
     r"needs: (tinyproxy|sshd|strace|python3|cryptography|pykmip|patroni|promtool|zstd|shellcheck|dash|pg_createcluster|mount|setpriv|root"
-    r"|-Dtidemark.installation)|micromamba"
+    r"|debootstrap|rpmbuild|-Dtidemark.older-deb|-Dtidemark.installation)|micromamba"
 )
 TEST_METHOD = re.compile(r"^\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory|ArchTest)\b", re.MULTILINE)
 

@@ -23,6 +23,9 @@ jobs:
           java-version: |
             25
             17
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Install the tools
         run: |
           sudo apt-get update

@@ -14,6 +14,9 @@
   <properties>
     <!-- Debian's name of this machine's processor -->
     <deb.architecture>${os.arch}</deb.architecture>
+    <!-- One process runs all tests, and the first one may have to make the base system of the hosts. -->
+    <test.limit>45m</test.limit>
+    <test.process-seconds>10800</test.process-seconds>
   </properties>
 
   <dependencies>
@@ -40,6 +43,11 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -137,11 +145,18 @@
           <systemPropertyVariables>
             <tidemark.version>${project.version}</tidemark.version>
           </systemPropertyVariables>
-          <!-- Each test has its own system, so tests can run at the same time. -->
+          <!-- Testcontainers reads these only from the environment. ContainersTest links this socket to the engine of its host. -->
+          <environmentVariables>
+            <DOCKER_HOST>unix://${project.build.directory}/engine.sock</DOCKER_HOST>
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
+            <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
+          </environmentVariables>
+          <!-- Each class has its own hosts, so classes can run at the same time. -->
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.mode.default = concurrent
+              junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
               junit.jupiter.execution.parallel.config.fixed.parallelism = 3
             </configurationParameters>

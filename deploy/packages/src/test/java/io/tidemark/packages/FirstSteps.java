@@ -19,25 +19,25 @@ final class FirstSteps {
                 - { recovery: /etc/tidemark/recovery.key.pub }
             """;
 
-    private final CleanSystem system;
+    private final TestHost host;
     private final String tidemark;
 
     /** @param tidemark the command as this user types it */
-    FirstSteps(CleanSystem system, String tidemark) {
-        this.system = system;
+    FirstSteps(TestHost host, String tidemark) {
+        this.host = host;
         this.tidemark = tidemark;
     }
 
     /** Makes keys, configuration and repository, and starts a server that archives. */
     void archive() throws IOException {
-        system.succeed("install -d -m 0700 -o postgres /etc/tidemark /backup/tidemark");
-        system.asPostgres("umask 077 && head -c 32 /dev/urandom > /etc/tidemark/box.key");
-        system.asPostgres(tidemark + " keys recovery-key --out /etc/tidemark/recovery.key");
-        system.asPostgres("cat > /etc/tidemark/tidemark.yaml <<YAML\n" + CONFIGURATION + "YAML");
-        system.asPostgres(tidemark + " init");
-        system.succeed("pg_conftool 15 main set archive_mode on");
-        system.succeed("pg_conftool 15 main set archive_command '" + tidemark + " archive-push %p'");
-        system.succeed("pg_ctlcluster 15 main start -- -t 300");
+        host.succeed("install -d -m 0700 -o postgres /etc/tidemark /backup/tidemark");
+        host.asPostgres("umask 077 && head -c 32 /dev/urandom > /etc/tidemark/box.key");
+        host.asPostgres(tidemark + " keys recovery-key --out /etc/tidemark/recovery.key");
+        host.asPostgres("cat > /etc/tidemark/tidemark.yaml <<YAML\n" + CONFIGURATION + "YAML");
+        host.asPostgres(tidemark + " init");
+        host.succeed("pg_conftool 15 main set archive_mode on");
+        host.succeed("pg_conftool 15 main set archive_command '" + tidemark + " archive-push %p'");
+        host.succeed("pg_ctlcluster 15 main restart");
     }
 
     /** Takes a backup, drops a table, and restores the state before that. */
@@ -48,21 +48,21 @@ final class FirstSteps {
 
     /** Takes a backup, and then drops a table. */
     void backUp() throws IOException {
-        system.asPostgres("psql -qc 'CREATE TABLE ship AS SELECT * FROM generate_series(1, 1000)'");
-        system.asPostgres(tidemark + " backup --checkpoint fast");
-        system.asPostgres("psql -qc 'INSERT INTO ship VALUES (1001)'");
-        system.asPostgres("psql -qc \"SELECT pg_create_restore_point('before')\" -c 'DROP TABLE ship'");
+        host.asPostgres("psql -qc 'CREATE TABLE ship AS SELECT * FROM generate_series(1, 1000)'");
+        host.asPostgres(tidemark + " backup --checkpoint fast");
+        host.asPostgres("psql -qc 'INSERT INTO ship VALUES (1001)'");
+        host.asPostgres("psql -qc \"SELECT pg_create_restore_point('before')\" -c 'DROP TABLE ship'");
     }
 
     /** Restores the state before the table was dropped. */
     void restore() throws IOException {
-        system.succeed("pg_ctlcluster 15 main stop");
-        system.asPostgres(tidemark + " restore --in-place --name before");
-        system.succeed("pg_ctlcluster 15 main start -- -t 300");
+        host.succeed("pg_ctlcluster 15 main stop");
+        host.asPostgres(tidemark + " restore --in-place --name before");
+        host.succeed("pg_ctlcluster 15 main start");
 
-        system.await("psql -XAtqc 'SELECT pg_is_in_recovery()' 2>&1", "f");
-        assertThat(system.asPostgres("psql -XAtqc 'SELECT count(*) FROM ship'")).isEqualTo("1001");
-        assertThat(system.asPostgres("psql -XAtqc 'SHOW restore_command'"))
+        host.await("psql -XAtqc 'SELECT pg_is_in_recovery()' 2>&1", "f");
+        assertThat(host.asPostgres("psql -XAtqc 'SELECT count(*) FROM ship'")).isEqualTo("1001");
+        assertThat(host.asPostgres("psql -XAtqc 'SHOW restore_command'"))
                 .as("a command that is there after an update, too")
                 .contains("/tidemark/current/bin/tidemark ");
     }

@@ -3,8 +3,6 @@ package io.tidemark.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,102 +10,98 @@ import org.junit.jupiter.api.Test;
  * data, configuration and keys are lost, and another user follows the recovery sheet.
  */
 final class FiveCommandsTest {
-    private static final Pattern RESTORE = Pattern.compile("(?m)^(  export .*\n)?  tidemark restore (.*\\\\\n)+.*");
-    private static final String ID = "owner-of-a-test";
-    private static final String SECRET = "secret-of-a-test";
-
-    /** MinIO takes each directory of its disk for a bucket. */
-    private static final String MINIO = """
-            MINIO_ROOT_USER=%s MINIO_ROOT_PASSWORD=%s MINIO_UPDATE=off MINIO_BROWSER=off \\
-                setsid %s server --address 127.0.0.1:9000 /srv/minio >/tmp/minio.log 2>&1 </dev/null &
-            for n in $(seq 600); do grep -q ^API: /tmp/minio.log && exec mkdir /srv/minio/pg-backups; sleep 0.1; done
-            cat /tmp/minio.log; exit 1
-            """;
 
     @Test
-    void directory_getsARehearsedBackup_whichAnotherUserRestoresByTheSheet() throws IOException, InterruptedException {
-        try (CleanSystem system = CleanSystem.start()) {
-            system.succeed("install -d -o postgres /backup");
-            String sheet = fiveCommands(system, "tidemark setup --repository /backup/tidemark --yes");
+    void directory_getsARehearsedBackup_whichAnotherUserRestoresByTheSheet() throws IOException {
+        try (TestHost host = TestHost.start()) {
+            host.succeed("install -d -o postgres /backup");
+            String sheet = new Site(host).fiveCommands("TZ=CET", "--repository /backup/tidemark");
+            assertThat(sheet).contains("02:30, Europe/").doesNotContain("order the units");
+            host.sql("INSERT INTO ship VALUES (1001)");
 
-            loseTheHost(system);
-            system.succeed("chown -R rescuer /backup");
-            restore(system, sheet);
+            host.succeed("""
+                    systemctl stop postgresql@15-main tidemark
+                    useradd -m rescuer
+                    install -o rescuer -m 0600 /etc/tidemark/recovery.key /home/rescuer/
+                    rm -r /etc/tidemark/* /etc/postgresql/15 /var/lib/postgresql
+                    chown -R rescuer /backup
+                    """);
+            drill(host, restore(sheet, "--start"));
         }
     }
 
     @Test
-    void bucket_getsARehearsedBackup_whichAnotherUserRestoresByTheSheet() throws IOException, InterruptedException {
-        String minio = CleanSystem.minio();
-        try (CleanSystem system = CleanSystem.start()) {
-            system.succeed(MINIO.formatted(ID, SECRET, minio));
-            String sheet = fiveCommands(
-                    system,
-                    "AWS_ACCESS_KEY_ID=" + ID + " AWS_SECRET_ACCESS_KEY=" + SECRET
-                            + " tidemark setup --repository s3://pg-backups/prod --endpoint http://127.0.0.1:9000 --yes");
+    void bucket_getsARehearsedBackup_andASecondHostTakesOverByTheSheet() throws IOException {
+        try (TestHost lost = TestHost.start()) {
+            new Site(lost).startMinio();
+            lost.succeed("rm -f /etc/localtime /etc/timezone");
+            String sheet = new Site(lost).fiveCommands(Site.CREDENTIALS, Site.BUCKET);
+            lost.sql("INSERT INTO ship VALUES (1001)");
+            lost.succeed("mv /etc/tidemark/recovery.key /shared/");
+            assertThat(lost.shutDown(Site.DATA)).isEmpty();
 
-            loseTheHost(system);
-            restore(system, sheet);
+            try (TestHost next = TestHost.start(lost.shared() + ":/saved")) {
+                next.succeed("""
+                        cp -a /saved/minio /shared/
+                        useradd -m rescuer
+                        install -o rescuer -m 0600 /saved/recovery.key /home/rescuer/
+                        install -D -o postgres -m 0600 /saved/recovery.key /run/safe/recovery.key
+                        """);
+                new Site(next).startMinio();
+                new Site(next).install();
+                drill(next, export(sheet) + restore(sheet, "--start"));
+                takeOver(next, sheet);
+            }
         }
     }
 
     /** SSH's libraries are loaded late, so only this shows that the package's Java has the modules that they need. */
     @Test
-    void sftpServer_getsARehearsedBackup() throws IOException, InterruptedException {
-        try (CleanSystem system = CleanSystem.start()) {
-            system.succeed("useradd -m -p '*' cellar && install -d -o cellar /srv/tidemark /home/cellar/.ssh"
-                    + " && mkdir -p /run/sshd && /usr/sbin/sshd -o ListenAddress=127.0.0.1");
-            system.asPostgres("ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519"
+    void sftpServer_getsARehearsedBackup() throws IOException {
+        try (TestHost host = TestHost.start()) {
+            host.succeed("useradd -m -p '*' cellar && install -d -o cellar /srv/tidemark /home/cellar/.ssh");
+            host.asPostgres("ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519"
                     + " && echo 127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub) > ~/.ssh/known_hosts");
-            system.succeed("install -o cellar ~postgres/.ssh/id_ed25519.pub /home/cellar/.ssh/authorized_keys");
+            host.succeed("install -o cellar ~postgres/.ssh/id_ed25519.pub /home/cellar/.ssh/authorized_keys");
 
-            fiveCommands(system, "tidemark setup --repository sftp://cellar@127.0.0.1/srv/tidemark --yes");
+            new Site(host).fiveCommands("", "--repository sftp://cellar@127.0.0.1/srv/tidemark");
         }
     }
 
-    /** Returns what the first setup has printed. */
-    private static String fiveCommands(CleanSystem system, String setup) throws IOException {
-        system.succeed("pg_ctlcluster 15 main start -- -t 300");
-        system.asPostgres("psql -qc 'CREATE TABLE ship AS SELECT * FROM generate_series(1, 1000)'");
-
-        system.succeed("dpkg -i " + CleanSystem.packaged(".deb"));
-        String sheet = system.asPostgres(setup);
-        system.succeed("pg_ctlcluster 15 main restart -- -t 300");
-        system.asPostgres("tidemark setup");
-        assertThat(system.asPostgres("tidemark rehearse")).contains("passed");
-
-        // This row is only in the archived WAL.
-        system.asPostgres("psql -qc 'INSERT INTO ship VALUES (1001)'");
-        return sheet;
+    private static String export(String sheet) {
+        return Instructions.printed(sheet, "export .*\n")
+                .replace("AWS_ACCESS_KEY_ID=ID AWS_SECRET_ACCESS_KEY=SECRET", Site.CREDENTIALS);
     }
 
-    /** Leaves the package, the repository, and the recovery key in the home of a new user. */
-    private static void loseTheHost(CleanSystem system) throws IOException {
-        system.succeed("pg_ctlcluster 15 main stop");
-        system.asPostgres("tidemark daemon stop");
-        system.succeed("""
-                set -e
-                useradd -m rescuer
-                install -o rescuer -m 0600 /etc/tidemark/recovery.key /home/rescuer/
-                rm -r /etc/tidemark/* /etc/postgresql/15 /var/lib/postgresql
-                """);
+    private static String restore(String sheet, String option) {
+        return Instructions.printed(sheet, "tidemark restore .*" + option + "(.*\\\\\n)+.*");
     }
 
-    /** Runs the sheet's lines, with its words in capitals filled in. */
-    private static void restore(CleanSystem system, String sheet) throws IOException {
-        Matcher lines = RESTORE.matcher(sheet);
-        assertThat(lines.find()).as(sheet).isTrue();
+    private static void drill(TestHost host, String lines) throws IOException {
+        host.as("rescuer", lines.replace("/PATH/", "/home/rescuer/"));
 
-        system.as(
-                "rescuer",
-                lines.group()
-                        .replace("/PATH/", "/home/rescuer/")
-                        .replace("=ID", "=" + ID)
-                        .replace("=SECRET", "=" + SECRET));
-
-        assertThat(system.as(
+        assertThat(host.as(
                         "rescuer",
                         "psql -h /tmp -p 5433 -U postgres -XAtqc 'SELECT count(*), pg_is_in_recovery() FROM ship'"))
                 .isEqualTo("1001|f");
+    }
+
+    private static void takeOver(TestHost host, String sheet) throws IOException {
+        Site site = new Site(host);
+        String lines = export(sheet) + Instructions.printed(sheet, "pg_dropcluster .*\n")
+                + restore(sheet, "--take-over").replace("/PATH/", "/run/safe/") + " --yes\n"
+                + Instructions.printed(sheet, "tidemark setup --adopt .*") + " --yes --trust-saved yes";
+        String said = host.type("sudo -u postgres bash -ec " + TestHost.quoted(lines));
+
+        assertThat(said).contains(Instructions.handOver(sheet));
+        assertThat(site.tidemark("daemon status")).contains("/etc/tidemark/tidemark.yaml", " 0 left to the command");
+        host.type(Instructions.printed(said, "sudo systemctl enable .*\n") + Instructions.handOver(sheet));
+        site.requireInUnit(Site.UNIT, Site.DATA);
+        host.sql("INSERT INTO ship VALUES (1002)");
+
+        assertThat(host.shutDown(Site.DATA)).isEmpty();
+        host.boot();
+        assertThat(host.sql("SELECT count(*) FROM ship")).isEqualTo("1002");
+        assertThat(site.tidemark("check --verbose")).containsPattern("OK +systemd");
     }
 }

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** Compares what a release says about itself with its files. Installs nothing. */
 final class ReleaseFilesTest {
-    private static final String NAME = "tidemark-" + System.getProperty("tidemark.version");
-    private static final Path INSTALLATION = CleanSystem.TARGET.resolve(NAME);
+    private static final String NAME = "tidemark-" + Release.VERSION;
+    private static final Path INSTALLATION = Release.TARGET.resolve(NAME);
 
     private static final Pattern PACKAGE = Pattern.compile("((?:javax?|jdk|sun|com/sun|org)/[a-z0-9/]+)/[A-Z]");
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:|#)([^)#\\s]+)[^)\\s]*\\)");
@@ -43,19 +43,19 @@ final class ReleaseFilesTest {
     @Test
     void checksums_coverEveryFileOfTheRelease() throws IOException, GeneralSecurityException {
         List<String> expected = new ArrayList<>();
-        for (Path file : files(CleanSystem.PACKAGES, "tidemark.*")) {
+        for (Path file : files(Release.PACKAGES, "tidemark.*")) {
             expected.add(sha256(file) + "  " + file.getFileName());
         }
 
-        assertThat(Files.readAllLines(CleanSystem.PACKAGES.resolve("SHA256SUMS")))
+        assertThat(Files.readAllLines(Release.PACKAGES.resolve("SHA256SUMS")))
                 .containsExactlyInAnyOrderElementsOf(expected)
-                .hasSize(files(CleanSystem.PACKAGES, ".*").size() - 1)
-                .hasSize(CleanSystem.isPackaged(".rpm") ? 5 : 4);
+                .hasSize(files(Release.PACKAGES, ".*").size() - 1)
+                .hasSize(Release.isPackaged(".rpm") ? 5 : 4);
     }
 
     @Test
     void billOfMaterials_hasTheRuntime_andEachJarWithItsDigest() throws IOException, GeneralSecurityException {
-        JsonObject bill = JsonParser.parseString(Files.readString(CleanSystem.PACKAGES.resolve(NAME + ".cdx.json")))
+        JsonObject bill = JsonParser.parseString(Files.readString(Release.PACKAGES.resolve(NAME + ".cdx.json")))
                 .getAsJsonObject();
         List<String> components = bill.getAsJsonArray("components").asList().stream()
                 .map(JsonElement::toString)
@@ -76,7 +76,7 @@ final class ReleaseFilesTest {
 
     @Test
     void statedCLibrary_hasEverySymbolVersionThatALibraryNames() throws IOException, InterruptedException {
-        String deb = files(CleanSystem.PACKAGES, ".*\\.deb").get(0).toString();
+        String deb = files(Release.PACKAGES, ".*\\.deb").get(0).toString();
         Process dpkg = new ProcessBuilder("dpkg-deb", "--field", deb, "Depends").start();
         String depends = new String(dpkg.getInputStream().readAllBytes(), UTF_8);
         assertThat(dpkg.waitFor()).isZero();
@@ -114,7 +114,7 @@ final class ReleaseFilesTest {
 
     @Test
     void pages_linkOnlyToFilesOfTheirPackage() throws IOException {
-        for (Path share : List.of(INSTALLATION.resolve("share"), CleanSystem.TARGET.resolve("system/usr/share"))) {
+        for (Path share : List.of(INSTALLATION.resolve("share"), Release.TARGET.resolve("system/usr/share"))) {
             assertThat(files(share, ".*\\.md")).isNotEmpty();
             for (Path page : files(share, ".*\\.md")) {
                 for (Matcher link = LINK.matcher(Files.readString(page)); link.find(); ) {

@@ -43,59 +43,59 @@ final class RpmPackageTest {
 
     @BeforeAll
     static void needsTheRpm() throws IOException {
-        assumeTrue(CleanSystem.isPackaged(".rpm"), "needs: rpmbuild, which makes the RPM");
+        assumeTrue(Release.isPackaged(".rpm"), "needs: rpmbuild, which makes the RPM");
     }
 
     @Test
-    void rpm_onASystemWithoutPostgresUser_makesTheUser_andPassesTheDemo() throws IOException, InterruptedException {
-        try (CleanSystem system = CleanSystem.start()) {
-            String file = CleanSystem.packaged(".rpm");
-            system.succeed("userdel postgres");
-            assertThat(system.run("rpm -i " + file).said()).containsPattern("glibc >= 2\\.[0-9]+ is needed");
-            assertThat(system.succeed("rpm -qp --provides " + file)).doesNotContain(".so");
+    void rpm_onASystemWithoutPostgresUser_makesTheUser_andPassesTheDemo() throws IOException {
+        try (TestHost host = TestHost.start()) {
+            String file = Release.packaged(".rpm");
+            host.succeed("systemctl stop postgresql@15-main && userdel postgres");
+            assertThat(host.run("rpm -i " + file).said()).containsPattern("glibc >= 2\\.[0-9]+ is needed");
+            assertThat(host.succeed("rpm -qp --provides " + file)).doesNotContain(".so");
 
-            system.succeed("rpm -i --nodeps " + file);
+            host.succeed("rpm -i --nodeps " + file);
 
-            assertThat(system.succeed("getent passwd postgres")).contains(":26:", ":/var/lib/pgsql:");
-            assertThat(system.succeed("stat -c '%U %a' /etc/tidemark /var/lib/pgsql"))
+            assertThat(host.succeed("getent passwd postgres")).contains(":26:", ":/var/lib/pgsql:");
+            assertThat(host.succeed("stat -c '%U %a' /etc/tidemark /var/lib/pgsql"))
                     .isEqualTo("postgres 700\npostgres 700");
-            assertThat(system.succeed("find /etc/systemd -name 'tidemark*'"))
+            assertThat(host.succeed("find /etc/systemd -name 'tidemark*'"))
                     .as("what is enabled")
                     .isEmpty();
-            system.succeed("rpm --verify --nodeps tidemark");
-            system.succeed("test -s /usr/share/doc/tidemark/recover/timeline.png");
-            assertThat(system.asPostgres("TIDEMARK_JAVA_OPTS=-Xlog:class+load tidemark --version | grep -i tidemark"))
+            host.succeed("rpm --verify --nodeps tidemark");
+            host.succeed("test -s /usr/share/doc/tidemark/recover/timeline.png");
+            assertThat(host.asPostgres("TIDEMARK_JAVA_OPTS=-Xlog:class+load tidemark --version | grep -i tidemark"))
                     .as("the class-data archive fits the installed jars")
                     .contains("io.tidemark.pipeline.Main source: shared objects file");
-            system.asPostgres("tidemark demo");
+            host.asPostgres("tidemark demo");
 
-            system.succeed("rpm -e tidemark");
-            assertThat(system.succeed("find /etc /usr -name '*tidemark*'")).isEmpty();
+            host.succeed("rpm -e tidemark");
+            assertThat(host.succeed("find /etc /usr -name '*tidemark*'")).isEmpty();
         }
     }
 
     @Test
-    void rpm_isUpdatedWhileTheServerWrites_andItsRemovalKeepsTheKeys() throws IOException, InterruptedException {
-        try (CleanSystem system = CleanSystem.start()) {
-            String file = CleanSystem.packaged(".rpm");
-            system.succeed(OLDER_VERSION.formatted(file));
-            system.succeed("rpm -i --nodeps /tmp/older/*/tidemark-0.9-1.*.rpm");
-            FirstSteps steps = new FirstSteps(system, "tidemark");
+    void rpm_isUpdatedWhileTheServerWrites_andItsRemovalKeepsTheKeys() throws IOException {
+        try (TestHost host = TestHost.start()) {
+            String file = Release.packaged(".rpm");
+            host.succeed(OLDER_VERSION.formatted(file));
+            host.succeed("rpm -i --nodeps /tmp/older/*/tidemark-0.9-1.*.rpm");
+            FirstSteps steps = new FirstSteps(host, "tidemark");
             steps.archive();
             steps.backUp();
-            system.succeed("chmod 0750 /etc/tidemark");
+            host.succeed("chmod 0750 /etc/tidemark");
 
-            Update update = new Update(system);
+            Update update = new Update(host);
             update.whileTheServerWrites(
-                    "rpm -U --nodeps " + file, system.succeed("rpm -qp --queryformat '%{VERSION}-%{RELEASE}' " + file));
+                    "rpm -U --nodeps " + file, host.succeed("rpm -qp --queryformat '%{VERSION}-%{RELEASE}' " + file));
 
-            assertThat(system.succeed("ls /usr/lib/tidemark/current/lib")).doesNotContain("zz-older.jar");
-            assertThat(system.succeed("stat -c %a /etc/tidemark")).isEqualTo("750");
+            assertThat(host.succeed("ls /usr/lib/tidemark/current/lib")).doesNotContain("zz-older.jar");
+            assertThat(host.succeed("stat -c %a /etc/tidemark")).isEqualTo("750");
             steps.restore();
 
-            assertThat(system.succeed("rpm -e tidemark")).contains("/etc/tidemark stays");
+            assertThat(host.succeed("rpm -e tidemark")).contains("/etc/tidemark stays");
             update.awaitEndOf("/usr/lib/tidemark");
-            system.succeed("test -s /etc/tidemark/box.key && test ! -e /usr/lib/tidemark");
+            host.succeed("test -s /etc/tidemark/box.key && test ! -e /usr/lib/tidemark");
         }
     }
 }

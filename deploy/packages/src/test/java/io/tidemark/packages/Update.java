@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 
 /** An update of the Debian package or the RPM, on a system whose server archives. */
-record Update(CleanSystem system) {
+record Update(TestHost host) {
     /** Writes to the server without a pause until the file is deleted. */
     private static final String WRITER = """
             touch /tmp/writes
@@ -20,7 +20,7 @@ record Update(CleanSystem system) {
 
     /** Returns the directories of the installed versions, one a line. */
     String versions() throws IOException {
-        return system.succeed("cd /usr/lib/tidemark && ls -d [0-9]*");
+        return host.succeed("cd /usr/lib/tidemark && ls -d [0-9]*");
     }
 
     /**
@@ -30,35 +30,35 @@ record Update(CleanSystem system) {
      * @param version the directory that the new version must get
      */
     void whileTheServerWrites(String command, String version) throws IOException {
-        system.asPostgres("psql -qc 'CREATE TABLE log (at timestamptz)'");
-        system.succeed(WRITER);
+        host.asPostgres("psql -qc 'CREATE TABLE log (at timestamptz)'");
+        host.succeed(WRITER);
         awaitMoreSegments();
-        system.await("tidemark daemon status | grep -c \"^daemon  *process\"", "1");
+        host.await("tidemark daemon status | grep -c \"^daemon  *process\"", "1");
         String old = versions();
 
-        system.succeed(command);
+        host.succeed(command);
 
-        assertThat(system.succeed("readlink -f /usr/bin/tidemark"))
+        assertThat(host.succeed("readlink -f /usr/bin/tidemark"))
                 .isEqualTo("/usr/lib/tidemark/" + version + "/bin/tidemark");
         awaitEndOf("/usr/lib/tidemark/" + old);
         awaitMoreSegments();
-        system.succeed("rm /tmp/writes");
-        String last = system.asPostgres("psql -XAtqc 'SELECT pg_walfile_name(pg_switch_wal())'");
-        system.await("psql -XAtqc \"SELECT last_archived_wal >= '" + last + "' FROM pg_stat_archiver\"", "t");
-        assertThat(system.asPostgres("psql -XAtqc 'SELECT failed_count FROM pg_stat_archiver'"))
+        host.succeed("rm /tmp/writes");
+        String last = host.asPostgres("psql -XAtqc 'SELECT pg_walfile_name(pg_switch_wal())'");
+        host.await("psql -XAtqc \"SELECT last_archived_wal >= '" + last + "' FROM pg_stat_archiver\"", "t");
+        assertThat(host.asPostgres("psql -XAtqc 'SELECT failed_count FROM pg_stat_archiver'"))
                 .as("failed archive commands")
                 .isEqualTo("0");
-        assertThat(system.asPostgres("tidemark info")).doesNotContain("gap", "missing");
+        assertThat(host.asPostgres("tidemark info")).doesNotContain("gap", "missing");
     }
 
     private void awaitMoreSegments() throws IOException {
-        String before = system.asPostgres("psql -XAtqc 'SELECT archived_count FROM pg_stat_archiver'");
-        system.await("psql -XAtqc 'SELECT archived_count > " + before + " + 3 FROM pg_stat_archiver'", "t");
+        String before = host.asPostgres("psql -XAtqc 'SELECT archived_count FROM pg_stat_archiver'");
+        host.await("psql -XAtqc 'SELECT archived_count > " + before + " + 3 FROM pg_stat_archiver'", "t");
     }
 
     /** Waits until no process runs a program from this directory. */
     void awaitEndOf(String directory) throws IOException {
-        system.succeed("for n in $(seq 600); do find /proc/[0-9]*/exe -lname '" + directory
+        host.succeed("for n in $(seq 600); do find /proc/[0-9]*/exe -lname '" + directory
                 + "/*' 2>/dev/null | grep -q . || exit 0; sleep 0.1; done; exit 1");
     }
 }

@@ -1,4 +1,4 @@
-/** Installs each package on a clean system, and uses it as a new user would. */
+/** Installs each package on a host that boots with systemd, and uses it as a new user would. */
 @NullMarked
 package io.tidemark.packages;
 

@@ -162,7 +162,7 @@ final class BuildScriptsTest {
 
         shell(
                 "cd " + DEPLOY
-                        + " && shellcheck build/* bin/tidemark-waldump && cd packages"
+                        + " && shellcheck build/* bin/tidemark-waldump compose/kms/serve && cd packages"
                         + " && shellcheck -x -a archive stage image needs manual finish versions rpm/build debian/p* src/test/sh/*");
     }
 

@@ -18,7 +18,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
-/** A MinIO server, as a process if the program can be installed, otherwise in a container. */
+/** A MinIO server, as a process if the program can be installed, otherwise or with {@code -Dtidemark.minio-in-container} in a container. */
 public final class Minio implements S3Server, AutoCloseable {
     public static final CondaProgram PROGRAM = new CondaProgram(MinioProcess.PROGRAM, MinioProcess.PACKAGE);
     /** MinIO has removed its images from Docker Hub. */
@@ -26,8 +26,15 @@ public final class Minio implements S3Server, AutoCloseable {
             DockerImageName.parse("quay.io/minio/minio:RELEASE.2025-09-07T16-13-09Z");
 
     private static final Identity OWNER = new Identity("tidemark-owner", "owner-secret-of-a-test");
-    private static final Map<String, String> ENVIRONMENT =
-            Map.of("MINIO_ROOT_USER", OWNER.accessKey(), "MINIO_ROOT_PASSWORD", OWNER.secretKey());
+    private static final Map<String, String> ENVIRONMENT = Map.of(
+            "MINIO_ROOT_USER",
+            OWNER.accessKey(),
+            "MINIO_ROOT_PASSWORD",
+            OWNER.secretKey(),
+            "MINIO_BROWSER",
+            "off",
+            "MINIO_UPDATE",
+            "off");
     private static final int PORT = 9000;
     private static final int UNAVAILABLE = 503;
     private static final Duration READY = Duration.ofMinutes(1);
@@ -49,6 +56,9 @@ public final class Minio implements S3Server, AutoCloseable {
      * @throws TestAbortedException if there is neither the program nor a Docker engine
      */
     static Minio startedIn(Path directory) {
+        if (Boolean.getBoolean("tidemark.minio-in-container")) {
+            return inContainer();
+        }
         Path program;
         try {
             program = PROGRAM.file();
