@@ -218,6 +218,19 @@ final class LauncherTest {
     }
 
     @Test
+    void daemon_underNohup_stillGetsItsReloads() throws IOException, InterruptedException {
+        Path java = directory.resolve("java");
+        program(java, "trap 'echo reloaded' HUP; kill -HUP $$; :");
+
+        Launch.Ended ended = told("", "daemon")
+                .with("TIDEMARK_JAVA", java.toString())
+                .through("nohup \"$@\"")
+                .run();
+
+        assertThat(ended.said()).contains("reloaded");
+    }
+
+    @Test
     void severalSignals_leaveNoProgramBehind() throws IOException, InterruptedException {
         Path there = directory.resolve("there");
         Process process =
