@@ -285,7 +285,7 @@ final class ConfigurationAsSavedTest {
     private List<String> keysSetBy(String variable, String value) throws IOException {
         try {
             return read(COMMON.getBytes(StandardCharsets.UTF_8), Map.of(variable, value)).lines().stream()
-                    .filter(line -> line.origin().equals("environment " + variable))
+                    .filter(line -> line.origin().equals(SettingOrigin.environment(variable)))
                     .map(EffectiveConfiguration.Line::key)
                     .toList();
         } catch (TidemarkException incomplete) {

@@ -110,7 +110,7 @@ public record RepositoryAddress(String name, Map<String, String> settings) {
     }
 
     /** Whether a configuration has a repository with all these settings, under any name. */
-    public boolean isIn(EffectiveConfiguration configuration) {
+    private boolean isIn(EffectiveConfiguration configuration) {
         return configuration.configuration().repositories(List.of()).stream()
                 .anyMatch(repository -> settings.entrySet().stream()
                         .allMatch(setting -> configuration.lines().stream()

@@ -43,7 +43,7 @@ final class BarmanCloudTest {
         Path file = Files.writeString(directory.resolve("read.yaml"), migrated.configuration());
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         return ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory).lines().stream()
-                .filter(line -> !line.origin().equals("default")
+                .filter(line -> line.origin().isGiven()
                         && !line.key().startsWith("keys.")
                         && !line.key().endsWith("data-directory"))
                 .map(line -> line.key().replaceFirst("^repository\\.\\w+\\.", "") + "="

@@ -49,7 +49,7 @@ final class MigrationTest {
         EffectiveConfiguration read = ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory);
         Map<String, String> settings = new TreeMap<>();
         read.lines().stream()
-                .filter(line -> !line.origin().equals("default") && !line.key().startsWith("keys."))
+                .filter(line -> line.origin().isGiven() && !line.key().startsWith("keys."))
                 .forEach(line -> settings.put(line.key(), line.value().replace(directory + "/", "")));
         return settings;
     }

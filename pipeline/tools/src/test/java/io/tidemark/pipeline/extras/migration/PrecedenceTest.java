@@ -38,7 +38,7 @@ final class PrecedenceTest {
         Path file = file("read.yaml", migrated.configuration());
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         return ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory).lines().stream()
-                .filter(line -> !line.origin().equals("default") && line.key().contains(word))
+                .filter(line -> line.origin().isGiven() && line.key().contains(word))
                 .map(line -> line.key() + "=" + line.value())
                 .toList();
     }
