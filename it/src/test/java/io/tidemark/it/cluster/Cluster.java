@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.tde.keys.KeyRing;
+import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.child.ProcessSearch;
 import io.tidemark.it.kmip.KmsServer;
 import io.tidemark.it.s3.S3Server;
@@ -146,6 +147,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Keeps pg_tde out even if all other clusters run it, for tests that lay recorded files of pg_tde into a plain server. */
     public Cluster withoutPgTde() {
+        major = tde == null ? major : DEFAULT;
         tde = null;
         return this;
     }
@@ -573,6 +575,11 @@ public final class Cluster implements AutoCloseable {
         return tde == null
                 ? environment.postgres(version)
                 : olderTde.getOrDefault(version, tde).installation();
+    }
+
+    /** Returns the directory of a psql and a pg_dump that fit this cluster's servers. */
+    public Path clients() {
+        return major > DEFAULT && tde != null ? postgres(major).resolve("bin") : PostgresClients.programs();
     }
 
     TestEnvironment environment() {

@@ -68,7 +68,7 @@ final class PgTdeWrappersTest {
                         .isNotEmpty()
                         .allSatisfy(segment -> assertThat(Files.readAllBytes(segment))
                                 .as("its first page begins as a plain one does")
-                                .startsWith(0x16, 0xD1));
+                                .startsWith(cluster.major() == 17 ? 0x16 : 0x18, 0xD1));
             }
 
             Files.createFile(copy.dataDirectory().resolve("recovery.signal"));

@@ -2,7 +2,6 @@ package io.tidemark.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -116,7 +115,7 @@ final class ExtractTest {
     private void begin(TestEnvironment given, Cluster made) throws SQLException {
         environment = given;
         cluster = made;
-        clients = PostgresClients.programs();
+        clients = made.clients();
         scratch = cluster.newDirectory("s");
         files = cluster.newDirectory("files");
         cluster.initRepositories();

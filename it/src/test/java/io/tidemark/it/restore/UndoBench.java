@@ -2,7 +2,6 @@ package io.tidemark.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.demo.Product;
@@ -35,7 +34,7 @@ final class UndoBench implements AutoCloseable {
             throws SQLException {
         this.environment = environment;
         this.cluster = cluster;
-        psql = PostgresClients.programs().resolve("psql");
+        psql = cluster.clients().resolve("psql");
         pgDump = psql.resolveSibling("pg_dump");
         scratch = cluster.newDirectory("s");
         files = cluster.newDirectory("files");
