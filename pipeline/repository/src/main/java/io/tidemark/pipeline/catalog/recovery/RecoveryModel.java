@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 
 /** Says where a recovery of one system can go, from its backups and the names of its WAL. It does no I/O. */
 public record RecoveryModel(Timelines timelines, List<Header> backups) {
+    private static final String FROM_A_SPARE =
+            ". If a rule of the bucket has deleted a history file, `tidemark init` puts it back from a spare";
+
     public RecoveryModel {
         backups = List.copyOf(backups);
     }
@@ -50,7 +53,9 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
                 .filter(path -> backups.stream().anyMatch(path::contains))
                 .findFirst()
                 .orElseThrow(() -> new RefusedForSafety(
-                        "no backup can reach the target", "timelines: " + String.join("; ", timelines.lines())));
+                        "no backup can reach the target",
+                        "timelines: " + String.join("; ", timelines.lines())
+                                + (timelines.withoutHistory().isEmpty() ? "" : FROM_A_SPARE)));
         requireHistories(newest);
         return newest;
     }
@@ -67,8 +72,8 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
     public IntegrityFailed missingHistory(TimelineId timeline) {
         return new IntegrityFailed(
                 "missing: the history file of timeline " + timeline.number() + " (" + timeline + ".history)",
-                "known timelines: " + numbers(timelines.newestFirst())
-                        + "; one of them is chosen with --timeline. If a rule of the bucket has deleted the file, `tidemark init` puts it back from a spare");
+                "known timelines: " + numbers(timelines.newestFirst()) + "; one of them is chosen with --timeline"
+                        + FROM_A_SPARE);
     }
 
     /** Returns a text such as {@code 1, 2, 4}. */
