@@ -29,7 +29,7 @@ final class RewoundNode {
                 .map(label -> Finding.warning(
                         probe,
                         "this data directory was rewound, so its encrypted relations may have blocks under another node's key."
-                                + " Rewinds by pg_rewind are unsafe here; pg_tde_rewind re-encrypts the blocks from pg_tde 2.2.1 on. The directory does not show which one ran",
+                                + " Rewinds by pg_rewind are unsafe here. From pg_tde 2.2.1 on, pg_tde_rewind re-encrypts the blocks, but the directory does not show which one ran",
                         "stop the server and run `tidemark tde checksums` on the directory; " + RewindAdvice.REBUILD
                                 + " rebuilds it safely"));
     }

@@ -73,7 +73,7 @@ final class TdeFindingsTest {
     /** Leaves out the advice that every encrypted cluster gets. */
     private List<Finding> findings() {
         return all().stream()
-                .filter(finding -> !finding.text().contains("are unsafe here"))
+                .filter(finding -> !finding.text().startsWith("pg_rewind and"))
                 .toList();
     }
 
