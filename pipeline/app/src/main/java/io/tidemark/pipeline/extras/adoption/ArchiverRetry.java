@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.extras.setup;
+package io.tidemark.pipeline.extras.adoption;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
