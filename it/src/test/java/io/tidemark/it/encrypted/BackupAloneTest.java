@@ -111,7 +111,7 @@ final class BackupAloneTest {
                 .replace("/PATH", receiver.toString());
         Programs.Outcome restored = cluster.product()
                 .withConfiguration(Path.of("/dev/null"))
-                .run("restore", (command + " --set keys.memory=" + receiver).split(" +"));
+                .run("restore", (command + " --set daemon.start=never --set keys.memory=" + receiver).split(" +"));
         assertThat(restored.exit()).as(restored.said()).isZero();
         live.requireRestored(cluster.serverOn("copy"), 20);
     }
