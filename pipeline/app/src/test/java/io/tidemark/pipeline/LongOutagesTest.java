@@ -1,6 +1,7 @@
 package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.kmip.testing.Dialect;
 import io.tidemark.kmip.testing.Door;
@@ -11,15 +12,25 @@ import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
 import io.tidemark.pipeline.api.Tidemark;
 import io.tidemark.pipeline.api.TidemarkOptions;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import io.tidemark.pipeline.keys.vault.ScriptedVault;
+import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.postgres.PostgresClient;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.testing.ScriptedPostgres;
+import io.tidemark.pipeline.postgres.testing.ServerBytes;
+import io.tidemark.pipeline.postgres.wire.EventLoops;
 import io.tidemark.sinks.testing.s3.S3Fault;
 import io.tidemark.sinks.testing.s3.ScriptedS3;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** One process keeps its clients and its caches, as the daemon does. Each outside service fails a thousand times in each way, and then works again. */
@@ -112,6 +125,45 @@ final class LongOutagesTest {
                     () -> s3.play(S3Fault.any().answers(500, "InternalError")),
                     () -> s3.play(S3Fault.any().closes()));
         }
+    }
+
+    /** A daemon reaches PostgreSQL through one client, for backups, for its findings and for the receiver. */
+    @Test
+    void postgres() throws Exception {
+        List<ScriptedPostgres.Script> faults = List.of(
+                connection -> {},
+                connection -> connection.send(new byte[64]),
+                refusing("53300", "sorry, too many clients already"),
+                refusing("28P01", "password authentication failed"),
+                refusing("57P03", "the database system is starting up"));
+        ScriptedPostgres.Script[] scripts = faults.stream()
+                .flatMap(fault -> Stream.concat(
+                        Collections.nCopies(FAILURES, fault).stream(),
+                        Stream.<ScriptedPostgres.Script>of(ScriptedPostgres.Session::welcome)))
+                .toArray(ScriptedPostgres.Script[]::new);
+        EventLoops loops = EventLoops.open(2);
+        Scheduler files = Schedulers.newBoundedElastic(4, 1000, "test-files", 60, true);
+        try (ScriptedPostgres server = ScriptedPostgres.playing(scripts)) {
+            Mono<Void> session = new PostgresClient(loops, files, new SecureRandom())
+                    .connect(ConnectionSettings.parse(server.conninfo(), Map.of()), SessionMode.SQL)
+                    .flatMap(PostgresConnection::close);
+            for (int kind = 0; kind < faults.size(); kind++) {
+                for (int i = 0; i < FAILURES; i++) {
+                    assertThatThrownBy(session::block).isInstanceOf(TidemarkException.class);
+                }
+                session.block();
+            }
+        } finally {
+            loops.close().block();
+            files.disposeGracefully().block();
+        }
+    }
+
+    private static ScriptedPostgres.Script refusing(String sqlState, String text) {
+        return session -> {
+            session.expectStartup();
+            session.send(ServerBytes.error("FATAL", sqlState, text));
+        };
     }
 
     private void inADirectory() throws IOException {

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.postgres.conninfo.KeepAlive;
 import io.tidemark.pipeline.postgres.message.BackendMessage.BackendKeyData;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;
 import java.io.FileNotFoundException;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -95,7 +96,10 @@ public final class PostgresDialer {
                 }
             });
             ready.addListener(done -> {
-                if (done.isSuccess()) {
+                if (done.isSuccess() && !ready.getNow().isActive()) {
+                    // This listener may be added late. A session on a closed channel would never hear of its end.
+                    cancellable.error(unreachable(new IOException("the other side has closed it at once")));
+                } else if (done.isSuccess()) {
                     cancellable.success(wire(ready.getNow(), deadline));
                 } else if (!done.isCancelled()) {
                     cancellable.error(done.cause());
