@@ -4,6 +4,7 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.config.reading.ForeignEncoding;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -11,7 +12,6 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.stage.SmallFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -116,7 +116,7 @@ public final class ChangedConfiguration {
             throw new RefusedForSafety(file + " was changed while this command ran", "run the command again");
         }
         try {
-            SmallFile.replace(file, after.content().getBytes(StandardCharsets.UTF_8));
+            SmallFile.replace(file, ForeignEncoding.encodedLike(Files.readAllBytes(file), after.content()));
         } catch (IOException e) {
             throw isReplaceable(file)
                     ? new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e)

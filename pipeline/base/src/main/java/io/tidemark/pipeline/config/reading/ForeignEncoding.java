@@ -1,12 +1,15 @@
 package io.tidemark.pipeline.config.reading;
 
 import io.tidemark.pipeline.failure.UsageError;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
@@ -38,6 +41,34 @@ public final class ForeignEncoding {
                                 .orElseGet(() ->
                                         StandardCharsets.ISO_8859_1.decode(line).toString()));
         return text.startsWith("\ufeff") ? text.substring(1) : text;
+    }
+
+    /** Returns the bytes for the new text of a configuration file, with the byte order mark and the encoding of its old bytes. */
+    public static byte[] encodedLike(byte[] old, String text) {
+        if (isUtf16(old)) {
+            return ("\ufeff" + text)
+                    .getBytes(old[0] == (byte) 0xff ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE);
+        }
+        Set<String> oldComments = new HashSet<>();
+        String before = lines(
+                old,
+                (line, number) -> decoded(StandardCharsets.UTF_8, line.slice()).orElseGet(() -> {
+                    String foreign = StandardCharsets.ISO_8859_1.decode(line).toString();
+                    oldComments.add(commentOf(foreign));
+                    return foreign;
+                }));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (String line : ((before.startsWith("\ufeff") ? "\ufeff" : "") + text).split("(?<=\n)", -1)) {
+            // A value in an old encoding would be refused.
+            boolean isForeign = oldComments.contains(commentOf(line))
+                    && withoutComment(line).chars().allMatch(c -> c <= 0x7f);
+            bytes.writeBytes(line.getBytes(isForeign ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8));
+        }
+        return bytes.toByteArray();
+    }
+
+    private static String commentOf(String line) {
+        return line.substring(withoutComment(line).length()).strip();
     }
 
     private static String lines(byte[] bytes, BiFunction<ByteBuffer, Integer, String> decoder) {

@@ -8,8 +8,8 @@ public final class Tabs {
     private Tabs() {}
 
     /**
-     * Returns the text with blanks for all tabs, except for tabs that indent a line and tabs in quotes. Lines keep their
-     * numbers.
+     * Returns the text with blanks for all tabs, except for tabs that indent a line and tabs in quotes. Each character keeps its
+     * position.
      */
     public static String asBlanks(String text) {
         StringBuilder plain = new StringBuilder(text.length());
@@ -19,7 +19,7 @@ public final class Tabs {
                 start++;
             }
             boolean empty = start == line.length() || "\r\n#".indexOf(line.charAt(start)) >= 0;
-            plain.append(empty ? "" : line.substring(0, start));
+            plain.append(empty ? " ".repeat(start) : line.substring(0, start));
             char quote = 0;
             for (char c : line.substring(start).toCharArray()) {
                 if (quote == 0 && (c == '"' || c == '\'')) {
