@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
+import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.PlaintextSearch;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.cluster.WalReceiver;
@@ -60,6 +61,20 @@ final class LostServerTest {
     @Test
     void receiver_losesNothingThatItHasConfirmed() throws Exception {
         lose(Map.of());
+    }
+
+    @Test
+    void restoreInPlace_namesTheSettingsThatWereChangedAfterTheBackup() throws Exception {
+        cluster.initRepositories();
+        PostgresServer server = cluster.newServerWith(new Ledger(37_101));
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "ALTER SYSTEM SET work_mem = '9MB'");
+            cluster.backup(server);
+            Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = tidemark");
+        }
+        server.stop();
+
+        assertThat(cluster.run("restore", "--in-place").said()).contains("undoes that: synchronous_standby_names. ");
     }
 
     private void lose(Map<String, String> settings, String... options) throws Exception {

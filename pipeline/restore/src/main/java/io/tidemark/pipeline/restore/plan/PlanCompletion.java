@@ -219,6 +219,13 @@ public final class PlanCompletion {
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config(), restoreCommand));
         notes.addAll(SERVER.of(old.notes(request.destination(), start, root, restoreCommand)));
         server.complete(restoreCommand, repositories, root, wal, notes);
+        List<Note> all = new ArrayList<>(server.notes());
+        List<String> ofBackup = contents.configuration();
+        if (request.destination().onto() == Destination.Onto.RENAMED_CLUSTER && ofBackup != null) {
+            LaterSettings.note(root, ofBackup, server.settings())
+                    .map(SERVER::of)
+                    .ifPresent(all::add);
+        }
         return new RestorePlan(
                 request,
                 draft,
@@ -227,7 +234,7 @@ public final class PlanCompletion {
                 start,
                 repositories,
                 server.settings(),
-                server.notes(),
+                all,
                 contents.tde().keys(),
                 contents.databases(),
                 Holes.NONE,
