@@ -107,7 +107,9 @@ final class FailoverWithoutKmsTest {
         }
         write();
         cluster.backup(primary, "--full");
-        assertThat(destroy(8)).contains("a restore of backup").doesNotContain("uses it for");
+        assertThat(destroy(8))
+                .contains("a restore of backup", standby.server().dataDirectory() + " uses it for")
+                .doesNotContain(primary.dataDirectory() + " uses it for");
         for (int run = 0; run < 2; run++) {
             cluster.run(
                     "expire",

@@ -2,6 +2,8 @@ package io.tidemark.it.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Standby;
@@ -9,11 +11,17 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.cluster.WalReceiver;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.proxy.ChaosProxy;
+import io.tidemark.it.s3.proxy.LongArchive;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -102,6 +110,55 @@ final class StreamedFailoverTest {
         }
         assertThat(cluster.directory().resolve("ahead.wal")).isDirectoryRecursivelyContaining("glob:**/00000001*");
         assertThat(cluster.product().run("check", "--verbose").said()).contains("10 later commits of timeline 1");
+    }
+
+    @Test
+    void sixWeeksOfWalInASlowBucket_doNotHoldUpThePromotion(S3Servers servers) throws Exception {
+        try (ChaosProxy relay = new ChaosProxy(servers.minio().endpoint())) {
+            cluster.inBucket("local", servers.minio(), relay.endpoint());
+            cluster.initRepositories();
+            primary = cluster.newServer(Map.of(), "--wal-segsize=16");
+            WalSegmentSize size = new WalSegmentSize(16 << 20);
+            WalSegmentName first = WalSegmentName.parse("00000001000000F000000001");
+            String reset = cluster.clients().resolve("pg_resetwal").toString();
+            assertThat(cluster.programs()
+                            .run(
+                                    List.of(
+                                            reset,
+                                            "-l",
+                                            first.toString(),
+                                            primary.dataDirectory().toString()),
+                                    cluster.directory(),
+                                    Duration.ofMinutes(1))
+                            .exit())
+                    .isZero();
+            primary.start();
+            SystemIdentifier system;
+            try (Connection session = primary.connect()) {
+                ledger.create(session);
+                system = new SystemIdentifier(
+                        Long.parseLong(Cluster.text(session, "SELECT system_identifier FROM pg_control_system()")));
+            }
+            cluster.backup(primary);
+            WalReceiver.startSynchronous(cluster, primary);
+            Standby standby = Standby.of(cluster, primary, "standby", "");
+            standby.cutOff();
+            LongArchive archive = new LongArchive(
+                    "it/prod/" + ObjectNames.walPrefix(system),
+                    Stream.iterate(first.previous(size), segment -> segment.previous(size))
+                            .limit(61_440 - 1)
+                            .map(segment -> "it/prod/" + ObjectNames.segment(system, segment))
+                            .toList());
+            write();
+            primary.stopAtOnce();
+            cluster.killProcesses(List.of("receive"));
+            relay.setGate(archive);
+
+            standby.runPromote();
+
+            assertThat(standby.afterPromotion()).isEqualTo(ledger.last().state());
+            assertThat(archive.listed()).isBetween(1, 20_000);
+        }
     }
 
     private void begin() throws SQLException {

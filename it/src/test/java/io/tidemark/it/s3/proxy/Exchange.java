@@ -186,9 +186,15 @@ final class Exchange implements AutoCloseable {
 
     /** Sends an answer of the proxy itself, with an error in S3's XML format. */
     void answer(int status, String code) throws IOException {
-        byte[] body = ("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<Error><Code>" + code
-                        + "</Code><Message>said by the proxy</Message><RequestId>chaos</RequestId></Error>")
-                .getBytes(StandardCharsets.UTF_8);
+        answer(
+                status,
+                code,
+                "<Error><Code>" + code
+                        + "</Code><Message>said by the proxy</Message><RequestId>chaos</RequestId></Error>");
+    }
+
+    void answer(int status, String code, String xml) throws IOException {
+        byte[] body = ("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" + xml).getBytes(StandardCharsets.UTF_8);
         String head = "HTTP/1.1 " + status + " " + code + "\r\nContent-Type: application/xml\r\nContent-Length: "
                 + body.length + "\r\n\r\n";
         toClient.write(head.getBytes(StandardCharsets.ISO_8859_1));

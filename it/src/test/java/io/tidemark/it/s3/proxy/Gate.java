@@ -21,6 +21,11 @@ public interface Gate {
     @Nullable
     Refusal onMissing(HttpHead request);
 
+    /** Returns the XML of a listing that is sent in place of the server's; null to ask the server. */
+    default @Nullable String listing(HttpHead request) {
+        return null;
+    }
+
     /** Lets every request pass. */
     Gate OPEN = new Gate() {
         @Override

@@ -41,6 +41,12 @@ final class Session {
             exchange.answer(refusal.status(), refusal.code());
             return;
         }
+        String listing = proxy.gate().listing(request);
+        if (listing != null) {
+            exchange.readRequest();
+            exchange.answer(200, "OK", listing);
+            return;
+        }
         exchange.send(verdict.request());
         if (planned == null) {
             exchange.pass();
