@@ -74,6 +74,11 @@ final class GivingUp {
             assertThat(outcome.exit()).as(outcome.said()).isIn(0, 8);
         }
         crashAndRestore();
+        Promises promises = Promises.of(history);
+        for (Target target : Target.kept(history, promises)) {
+            new Restores(history).copy(target);
+        }
+        new Restores(history).copy(Target.throughAllWal(history, promises).orElseThrow());
     }
 
     private void crashAndRestore() throws Exception {

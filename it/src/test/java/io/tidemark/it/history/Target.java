@@ -3,8 +3,10 @@ package io.tidemark.it.history;
 import io.tidemark.it.history.CommitLedger.Commit;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A recovery target, and what the ledger expects of it.
@@ -40,6 +42,39 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
                 List.of(last),
                 last.timeline(),
                 promises -> promises.keeps(label));
+    }
+
+    /** Returns the first and the last moment of each recovery window, and the end of each backup that is kept. */
+    static List<Target> kept(History history, Promises promises) {
+        long timeline = history.ledger().archivedTimeline();
+        return Stream.concat(
+                        promises.windows().stream()
+                                .flatMap(window -> Stream.of(window.from(), window.until()))
+                                .distinct()
+                                .flatMap(time -> history.ledger().at(time).stream()
+                                        .map(commit -> new Target(
+                                                List.of("--time", time.toString()),
+                                                List.of(commit),
+                                                timeline,
+                                                any -> true))),
+                        history.backups().keySet().stream()
+                                .filter(promises::keeps)
+                                .map(label -> endOfBackup(history, label)))
+                .toList();
+    }
+
+    /** Replays all WAL from the oldest backup that a window begins with, and so passes each moment that is kept. */
+    static Optional<Target> throughAllWal(History history, Promises promises) {
+        return history.backups().entrySet().stream()
+                .filter(backup -> promises.keeps(backup.getKey())
+                        && backup.getValue().leadsTo(history.ledger().head()))
+                .map(Map.Entry::getKey)
+                .min(String::compareTo)
+                .map(label -> {
+                    Target latest = latest(history);
+                    return new Target(
+                            List.of("--backup", label), latest.expected(), latest.timeline(), latest.promised());
+                });
     }
 
     private static boolean hasWindow(Promises promises) {
