@@ -66,11 +66,15 @@ final class DebianPackageTest {
             steps.restore();
 
             // The older version must be able to read what the new one writes, so that a user can go back.
-            host.asPostgres("tidemark backup --checkpoint fast");
+            host.asPostgres("mkdir " + Site.DATA + "/log && echo statement >" + Site.DATA + "/log/old.log");
+            host.asPostgres("tidemark config set cluster.prod.backup.exclude=log");
+            host.asPostgres("tidemark backup --checkpoint fast --full");
+            host.asPostgres("tidemark config unset cluster.prod.backup.exclude");
             host.asPostgres("tidemark daemon stop");
             host.succeed("install -d -m 0700 -o postgres /srv/copy");
             assertThat(host.asPostgres("/opt/older/package/bin/tidemark restore --to /srv/copy --immediate"))
                     .contains(host.succeed("ls /backup/tidemark/prod/*/backup | sort | tail -n 1"));
+            assertThat(host.succeed("find /srv/copy/log")).isEqualTo("/srv/copy/log");
         }
     }
 

@@ -32,7 +32,8 @@ final class EncryptedHostTest {
     void encryptedCluster_survivesAReboot_andIsRecoveredWithTheRightRows() throws IOException {
         String server = System.getProperty("tidemark.pg_tde", "");
         assumeFalse(server.isEmpty(), "needs: a live pg_tde that runs on Debian 12");
-        try (TestHost host = TestHost.start(server + ":" + server, Release.ROOT + "/deploy/compose/kms:/kms")) {
+        String older = System.getProperty("tidemark.older-deb", "");
+        try (TestHost host = TestHost.start(server + ":" + server, Release.ROOT + "/deploy/compose/kms:/kms", (older.isEmpty() ? "/dev/null" : older) + ":/older.deb")) {
             Site site = new Site(host);
             site.startMinio();
             site.startServer("kms", "/kms/serve localhost /etc/pg_tde postgres", 5696);
@@ -63,10 +64,23 @@ final class EncryptedHostTest {
                     .isEqualTo("t|on");
             load(host);
             assertThat(site.tidemark("check --verbose")).containsPattern("OK +systemd");
+            if (!older.isEmpty()) {
+                requireOlderReleaseReads(host, site);
+            }
             assertThat(host.run("grep -rlF contraband /shared/minio /var/lib/pgsql /var/lib/postgresql /tmp"))
                     .as("files with plaintext")
                     .isEqualTo(new TestHost.Outcome(1, ""));
         }
+    }
+
+    /** A full backup on a later timeline has spares of its key files and of its history file, which version 1.2.0 does not know. */
+    private static void requireOlderReleaseReads(TestHost host, Site site) throws IOException {
+        site.tidemark("backup --full --checkpoint fast");
+        host.succeed("find /shared/minio -path '*/spare/backup/*.history*' | grep -q .");
+        host.succeed("dpkg-deb -x /older.deb /opt/older && install -d -m 0700 -o postgres /var/lib/pgsql/copy");
+        String older = "cd / && /opt/older/usr/lib/tidemark/package/bin/tidemark ";
+        host.asPostgres(older + "verify --deep");
+        host.asPostgres(older + "restore --to /var/lib/pgsql/copy --immediate");
     }
 
     private static void encrypt(TestHost host, String server) throws IOException {

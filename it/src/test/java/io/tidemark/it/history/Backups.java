@@ -7,6 +7,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,10 @@ final class Backups {
                 Cluster.execute(history.production().session(), "VACUUM (TRUNCATE false) " + table);
             }
         }
+        // Some backups exclude this file, so it comes and goes in a chain of incremental ones.
+        Files.writeString(
+                history.production().data().resolve("notes"),
+                "backup " + history.backups().size());
         record(history, history.should(words(history, history.production().server())));
     }
 
@@ -51,6 +56,9 @@ final class Backups {
                                         && !history.layout().summaries()
                                 ? 1
                                 : 2));
+        if (history.backups().size() % 3 == 1) {
+            words.addAll(List.of("--set", "cluster.prod.backup.exclude=log,notes"));
+        }
         List<String> way =
                 history.oneOf(List.of(List.<String>of(), List.of("--full"), List.of("--read", "connection")));
         words.addAll(history.layout().summaries() ? List.of() : way);

@@ -15,6 +15,7 @@ import io.tidemark.sinks.testing.sftp.OpenSsh;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -90,6 +91,23 @@ final class SetupTest {
                 tidemark("rehearse", "--pg-bin", programs().toString(), "--set", "cluster.main.rehearse.amcheck=off");
         assertThat(rehearsal.exit()).as(rehearsal.said()).isZero();
         restoreBy(sheet, safe.resolve("moved.key"));
+    }
+
+    @Test
+    void logDirectory_isLeftOutOfTheBackups_asThePlanSays() throws Exception {
+        Files.writeString(
+                server.dataDirectory().resolve("postgresql.auto.conf"),
+                "logging_collector = on\nlog_directory = 'pg_log'\n",
+                StandardOpenOption.APPEND);
+        start();
+
+        String plan =
+                setUpInTwoRuns("--repository", cluster.newDirectory("backups").toString());
+
+        assertThat(plan).containsPattern("not backed up +pg_log");
+        Path copy = cluster.newDirectory("copy");
+        assertThat(tidemark("restore", "--to", copy.toString()).exit()).isZero();
+        assertThat(copy.resolve("pg_log")).isEmptyDirectory();
     }
 
     /** As after a take-over, the archiver is in an attempt with the old command. It fails while setup waits. */

@@ -70,12 +70,12 @@ public final class RunningDaemon {
         return stop(List.of(Reception.DAEMON, Reception.STOP));
     }
 
-    /** Does the same for a daemon that a command has started. The service stays, and so does a daemon that does not answer. */
+    /** Stops the daemon only if a command has started it. The service keeps running, and so does a daemon that does not answer. */
     public void stopInBackground() {
         try {
             var unused = stop(List.of(Reception.DAEMON, Reception.STOP, Reception.IF_BACKGROUND));
         } catch (TidemarkException stays) {
-            // Commands do what it declines, and check reports that.
+            // Commands do the work themselves if the daemon declines it, and check reports such a daemon.
         }
     }
 

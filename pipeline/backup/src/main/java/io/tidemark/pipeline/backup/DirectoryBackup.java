@@ -19,8 +19,10 @@ import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
 import io.tidemark.pipeline.backup.server.ConfigurationSearch;
+import io.tidemark.pipeline.backup.server.NeededFiles;
 import io.tidemark.pipeline.backup.source.BackupSource;
 import io.tidemark.pipeline.backup.source.DataDirectory;
+import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.backup.source.SourceReading;
 import io.tidemark.pipeline.backup.source.StoppedFinalCheck;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
@@ -194,11 +196,15 @@ public final class DirectoryBackup {
     private <T> T with(Path path, Work<T> work) {
         try {
             DataDirectory directory = DataDirectory.inspect(path);
+            Exclusions exclusions = Exclusions.of(parts.settings().excluded());
+            if (!exclusions.paths().isEmpty()) {
+                exclusions.requireKept(directory.root(), NeededFiles.in(directory.root(), listed));
+            }
             try (SeenKeys keys =
                     parts.keys(new TdeDirectory(directory.root(), parts.files()), directory.root(), node)) {
                 awaitDone(keys.look());
                 parts.reportClosedKeys(keys);
-                return work.on(BackupSource.of(directory, keys));
+                return work.on(BackupSource.of(directory, keys, exclusions));
             }
         } catch (IOException e) {
             throw SourceFailure.ofSource(e);

@@ -6,13 +6,13 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Together.together;
-import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.online.ConnectedSession;
 import io.tidemark.pipeline.backup.online.FilePieces;
 import io.tidemark.pipeline.backup.online.LastWalOfStandby;
+import io.tidemark.pipeline.backup.online.OnlineConfiguration;
 import io.tidemark.pipeline.backup.online.OnlineFinalCheck;
 import io.tidemark.pipeline.backup.online.OnlineKeys;
 import io.tidemark.pipeline.backup.online.OnlineReading;
@@ -33,12 +33,9 @@ import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupTarget;
-import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
-import io.tidemark.pipeline.backup.server.ConfigurationSearch;
 import io.tidemark.pipeline.backup.server.FoundConfiguration;
-import io.tidemark.pipeline.backup.server.HostFiles;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.backup.wal.SoundRecords;
 import io.tidemark.pipeline.backup.wal.WalArrival;
@@ -59,8 +56,6 @@ import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.stage.Spill;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -170,37 +165,19 @@ public final class OnlineBackup {
             Site found = site.apply(requireArchiving(session.server()));
             BackupResult.Reading way = reading(session, found);
             long bytes = await(session.databaseBytes());
-            TdeSummary encryption = encryption(session, found);
-            List<String> notIncluded = session.server().notIncluded(configuration(session, found));
+            FoundConfiguration configuration = OnlineConfiguration.of(session, found.dataDirectory(), found.listed());
+            TdeSummary encryption = encryption(session, found, configuration);
+            List<String> notIncluded = session.server().notIncluded(configuration);
             return new Plan(session.server(), bytes, encryption, way, notIncluded);
         } finally {
             close(session);
         }
     }
 
-    /** If the server has its data directory under another path, as in a container, it also has other files in {@code /etc}. */
-    private static FoundConfiguration configuration(ServerSession session, Site site) {
-        OnlineServer server = session.server();
-        Path here = site.dataDirectory();
-        Path directory = server.dataDirectory().orElse(null);
-        try {
-            if (directory == null) {
-                return here == null ? FoundConfiguration.NONE : ConfigurationSearch.ofStopped(here, site.listed());
-            }
-            boolean isLocal = here != null && Files.exists(directory) && Files.isSameFile(here, directory);
-            HostFiles remote = session.files();
-            return new ConfigurationSearch(isLocal ? HostFiles.local().orElse(remote) : remote, directory)
-                    .find(server.settings(), site.listed());
-        } catch (IOException e) {
-            throw SourceFailure.ofSource(e);
-        } catch (UncheckedIOException e) {
-            throw SourceFailure.ofSource(requireNonNull(e.getCause()));
-        }
-    }
-
-    private TdeSummary encryption(ServerSession session, Site found) {
+    private TdeSummary encryption(ServerSession session, Site found, FoundConfiguration configuration) {
         try (OnlineKeys keys = keys(session, found)) {
             awaitDone(keys.look());
+            OnlineConfiguration.requireKept(parts.settings(), keys, configuration);
             return keys.summary();
         }
     }
@@ -235,7 +212,8 @@ public final class OnlineBackup {
         try {
             Site found = site.apply(requireArchiving(session.server()));
             BackupResult.Reading way = reading(session, found);
-            try (CurrentBackup backup = new CurrentBackup(session, found, way, configuration(session, found))) {
+            try (CurrentBackup backup = new CurrentBackup(
+                    session, found, way, OnlineConfiguration.of(session, found.dataDirectory(), found.listed()))) {
                 return backup.run.whileAnnounced(() -> backup.run(began, admit.apply(session.server())));
             }
         } catch (IOException e) {
@@ -323,6 +301,7 @@ public final class OnlineBackup {
                     .then(Mono.defer(() -> timeline.putHistory(run.targets())))
                     .then(Mono.defer(keys::look));
             awaitDone(run.begin(server.currentCluster(), checks, keys.storeIn(run.targets())));
+            OnlineConfiguration.requireKept(parts.settings(), keys, configuration);
             // The key files must be stored before this time, because `keys audit` compares the two times.
             Instant startTime = await(session.now());
             awaitDone(run.store(allPieces(startTime)));

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.backup.online.ServerManifest;
 import io.tidemark.pipeline.backup.piece.Piece.Chunk;
 import io.tidemark.pipeline.backup.piece.TornPages;
 import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -342,7 +343,7 @@ final class FilesOfServerTest {
 
     private LiveReading reading(Path root) throws IOException {
         return new LiveReading(
-                new LiveWalk(root, List.of(), "PG_17_202406281", warning -> {}),
+                new LiveWalk(root, List.of(), "PG_17_202406281", Exclusions.NONE, warning -> {}),
                 served.server().shape(),
                 new TornPages(ServedCluster.START),
                 new ConcurrentLinkedQueue<>(),

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param connection libpq's keywords or URI, without a password; null if none is configured
  * @param zone the time zone in which schedule and retention  count days
  * @param configFiles further files and directories that backups store with the server's configuration
+ * @param excluded the paths that backups leave out, relative to the data directory
  */
 public record ClusterSettings(
         String name,
@@ -30,7 +31,8 @@ public record ClusterSettings(
         RehearsalRules rehearsal,
         ReceiveRules receive,
         CheckRules check,
-        List<Path> configFiles) {
+        List<Path> configFiles,
+        List<String> excluded) {
     /** Uses the defaults for schedule and retention. */
     public ClusterSettings(
             String name,
@@ -52,6 +54,7 @@ public record ClusterSettings(
                 RehearsalRules.STANDARD,
                 ReceiveRules.STANDARD,
                 CheckRules.STANDARD,
+                List.of(),
                 List.of());
     }
 

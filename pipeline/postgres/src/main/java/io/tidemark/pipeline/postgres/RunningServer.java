@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.postgres;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +46,18 @@ public final class RunningServer {
                 ancestor = ancestor.get().parent();
             }
             return false;
+        }
+    }
+
+    /** Whether a server runs on a directory, which need not exist. Fails with a {@link UsageError} if this user may not look. */
+    public static boolean runsIn(Path dataDirectory) {
+        try {
+            return Files.exists(dataDirectory) && on(dataDirectory).isPresent();
+        } catch (IOException e) {
+            throw new UsageError(
+                    "cannot look at " + dataDirectory + ": " + SystemWords.of(e),
+                    "run the command as the server's user: sudo -u postgres tidemark ...",
+                    e);
         }
     }
 

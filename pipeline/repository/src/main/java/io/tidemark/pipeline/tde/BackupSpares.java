@@ -134,7 +134,7 @@ public record BackupSpares(Repository repository, EventLog events) {
                     .filter(spare -> !kept.contains(spare.backup()) && !exists(spare.manifest()))
                     .forEach(spare -> awaitDone(repository.store().delete(spare.name())));
         } catch (StoreException mayNot) {
-            // The next expiry tries again.
+            // The next expiry that removes a backup tries again.
         }
     }
 

@@ -30,7 +30,6 @@ import io.tidemark.pipeline.host.TemporaryDirectory;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.sinks.decorator.Meter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -169,14 +168,14 @@ public final class BackupCommand implements Verb {
                 report(
                         context,
                         BackupJson.of(plan, names),
-                        BackupReport.text(plan, names),
+                        BackupReport.withExcluded(BackupReport.text(plan, names), context.cluster()),
                         context.console().text());
             } else {
                 BackupPlan plan = backup.plan(source);
                 report(
                         context,
                         BackupJson.of(plan, names),
-                        BackupReport.text(plan, names),
+                        BackupReport.withExcluded(BackupReport.text(plan, names), context.cluster()),
                         context.console().text());
             }
             return ExitCode.DONE;
@@ -230,7 +229,7 @@ public final class BackupCommand implements Verb {
                         why);
             }
         }
-        List<String> text = new ArrayList<>(BackupReport.text(finished.result()));
+        List<String> text = BackupReport.withExcluded(BackupReport.text(finished.result()), context.cluster());
         text.addAll(ExpireText.lines(finished.expiry()));
         TidemarkException fault = finished.fault();
         boolean good = fault == null

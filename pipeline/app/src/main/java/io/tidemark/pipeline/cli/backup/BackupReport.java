@@ -11,8 +11,12 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -82,6 +86,19 @@ final class BackupReport {
         lines.addAll(EncryptionReport.checksums(result.header()));
         result.warnings().forEach(warning -> lines.add("  left out      " + Printable.of(warning)));
         badFiles(result, lines);
+        return lines;
+    }
+
+    /** Adds a line for each path of {@code backup.exclude}. A wrong name leaves nothing out, so the line says if the path is not there. */
+    static List<String> withExcluded(List<String> report, ClusterSettings cluster) {
+        List<String> lines = new ArrayList<>(report);
+        Path data = cluster.dataDirectory();
+        for (String path : cluster.excluded()) {
+            boolean isAbsent = data != null
+                    && Files.isDirectory(data)
+                    && Files.notExists(data.resolve(path), LinkOption.NOFOLLOW_LINKS);
+            lines.add("  excluded      " + Printable.of(path + (isAbsent ? ", which is not in " + data : "")));
+        }
         return lines;
     }
 

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ShownCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ abstract class ConfigChange implements Verb {
             CommandContext context, EffectiveConfiguration old, EffectiveConfiguration after) {
         Configuration before = old.configuration();
         Configuration now = after.configuration();
-        new SettingsChange(context.site(), old, now).requireArchivingGoesOn();
+        new SettingsChange(context.site(), old, now).requireProtectionGoesOn();
         for (String cluster : now.clusters().keySet()) {
             if (!before.clusters().isEmpty() && !before.clusters().containsKey(cluster)) {
                 throw new UsageError(
@@ -127,16 +128,25 @@ abstract class ConfigChange implements Verb {
         EffectiveConfiguration.Text changed(CommandContext context, EffectiveConfiguration.Text file) {
             List<String> set =
                     words.size() == 2 && !words.get(0).contains("=") ? List.of(String.join("=", words)) : words;
-            EffectiveConfiguration.Text text = file;
-            for (String assignment : set) {
-                String key = assignment.split("=", 2)[0];
-                text = Settings.isListOfValues(key) ? ConfigurationEdit.without(text, key) : text;
-            }
             // The reader makes relative paths absolute, and lists of values with commas.
             Map<String, String> values = new LinkedHashMap<>();
-            readWith(context, text, set).lines().stream()
+            readWith(context, file, set).lines().stream()
                     .filter(line -> line.origin().isOption())
                     .forEach(line -> values.put(line.key(), line.value()));
+            EffectiveConfiguration.Text text = file;
+            for (String key : set.stream()
+                    .map(one -> one.split("=", 2)[0])
+                    .filter(Settings::isListOfValues)
+                    .distinct()
+                    .toList()) {
+                List<String> items = new ArrayList<>();
+                while (values.containsKey(key + "." + items.size())) {
+                    items.add(values.remove(key + "." + items.size()));
+                }
+                text = items.isEmpty()
+                        ? ConfigurationEdit.without(text, key)
+                        : ConfigurationEdit.withList(text, key, items);
+            }
             return ConfigurationEdit.with(text, values);
         }
 

@@ -112,7 +112,7 @@ public final class RecoverySheet {
         return lines;
     }
 
-    /** Returns the page for the receiver of an export, who has nothing of the site. */
+    /** Returns the page for the person who receives an export, and has neither the site's configuration nor its keys. */
     public static List<String> ofExport(
             InitReport report, ReencryptionReport.Export export, EffectiveConfiguration configuration) {
         List<String> lines = new ArrayList<>(List.of(

@@ -218,6 +218,7 @@ final class SetupSteps {
                             && line.origin().isGiven())
                     .forEach(line ->
                             line(line.key().contains(".retention.") ? "retention" : "schedule", explained(line)));
+            cluster.excluded().forEach(path -> line("not backed up", path + " in the data directory (backup.exclude)"));
         }
         printSettings();
     }

@@ -304,7 +304,7 @@ public final class BackupOperation {
                             .with("workers", workers)
                             .with("busy", settings.chunksInFlight()));
         }
-        return settings.in(BackupFormat.of(configuration.backup().format()));
+        return settings.in(BackupFormat.of(configuration.backup().format())).excluding(cluster.excluded());
     }
 
     /** The backup exists. Its mark, the spares, the upkeep and the names for its report do not wait for each other. */

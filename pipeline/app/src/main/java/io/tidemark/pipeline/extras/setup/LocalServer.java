@@ -85,15 +85,6 @@ public record LocalServer(Path dataDirectory, String connection) {
                 .findFirst();
     }
 
-    /** Whether a server runs in a directory, which need not exist. Blocks. */
-    public static boolean runsIn(Path data) {
-        try {
-            return Files.exists(data) && RunningServer.on(data).isPresent();
-        } catch (IOException e) {
-            throw new UsageError("cannot look at " + data + ": " + SystemWords.of(e), asPostgres("postgres"), e);
-        }
-    }
-
     private static Path only(SortedSet<Path> running) {
         if (running.isEmpty()) {
             throw new UsageError(
@@ -124,6 +115,23 @@ public record LocalServer(Path dataDirectory, String connection) {
 
     private static String asPostgres(String user) {
         return "run setup as the server's user: sudo -u " + ShellWord.of(user) + " tidemark setup ...";
+    }
+
+    /** Returns the directory of the log collector, relative to the data directory; empty if there is none in it. Blocks. */
+    Optional<String> logDirectory() {
+        try {
+            // Each line has a format, a blank and a path.
+            return Files.readAllLines(dataDirectory.resolve("current_logfiles")).stream()
+                    .map(line -> dataDirectory
+                            .resolve(line.substring(line.indexOf(' ') + 1))
+                            .resolve("..")
+                            .normalize())
+                    .filter(logs -> logs.startsWith(dataDirectory) && !logs.equals(dataDirectory))
+                    .map(logs -> dataDirectory.relativize(logs).toString())
+                    .findFirst();
+        } catch (IOException noCollector) {
+            return Optional.empty();
+        }
     }
 
     /** Patroni keeps this file in the data directory, and writes PostgreSQL's settings itself. */

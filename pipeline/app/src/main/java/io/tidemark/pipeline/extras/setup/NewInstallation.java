@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.Names;
+import io.tidemark.pipeline.config.declaration.ScheduleSettings;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.declaration.SiteSettings;
@@ -100,6 +101,9 @@ public final class NewInstallation {
         if (given.stream().noneMatch(assignment -> assignment.startsWith(own + "retention."))) {
             settings.put(own + "retention.window", WINDOW);
         }
+        server.logDirectory()
+                .filter(logs -> ScheduleSettings.EXCLUDE.type().parse(logs).isPresent())
+                .ifPresent(logs -> settings.put(own + "backup.exclude.0", logs));
         return settings;
     }
 

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ServerFacts;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.postgres.SessionMode;
@@ -78,7 +79,7 @@ public record ServerChoice(
         }
         ClusterSettings cluster = site.configuration().cluster(chosen);
         Path old = cluster.dataDirectory();
-        boolean oldRuns = old != null && LocalServer.runsIn(old);
+        boolean oldRuns = old != null && RunningServer.runsIn(old);
         Path data = named != null ? named : old != null && oldRuns ? old : LocalServer.notIn(site.configuration());
         if (old == null || !ServerSigns.isSame(data, old)) {
             requireUnknown(data);
@@ -115,7 +116,7 @@ public record ServerChoice(
     /** Refuses to give a cluster another data directory while its present server runs. */
     public static void requireStopped(ClusterSettings cluster, Path successor, String hint) {
         Path old = cluster.dataDirectory();
-        if (old != null && !ServerSigns.isSame(old, successor) && LocalServer.runsIn(old)) {
+        if (old != null && !ServerSigns.isSame(old, successor) && RunningServer.runsIn(old)) {
             throw new RefusedForSafety(
                     "the server of cluster " + cluster.name() + " still runs in " + old
                             + ", and would get no more backups",

@@ -250,6 +250,7 @@ final class ClusterScheduleTest {
                         RehearsalRules.STANDARD,
                         ReceiveRules.STANDARD,
                         CheckRules.STANDARD,
+                        List.of(),
                         List.of()),
                 () -> Duration.ZERO,
                 kind -> due -> {

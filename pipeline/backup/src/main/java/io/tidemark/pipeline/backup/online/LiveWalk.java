@@ -4,6 +4,7 @@ import io.tidemark.pipeline.backup.piece.FileStat;
 import io.tidemark.pipeline.backup.piece.SourceEntry;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.backup.source.LeftOut;
 import io.tidemark.pipeline.backup.source.OpenDirectory;
 import io.tidemark.pipeline.backup.source.SourceWalk;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class LiveWalk implements AutoCloseable {
     private static final FilePath WAL = FilePath.of("pg_wal");
 
+    private final Exclusions exclusions;
     private final Consumer<String> warnings;
     private final Map<FilePath, Path> tablespaces = new HashMap<>();
     private final Set<FilePath> reachedByLink = new HashSet<>();
@@ -48,8 +50,10 @@ public final class LiveWalk implements AutoCloseable {
      * @param version name of this server's directory in a tablespace, for example {@code PG_17_202406281}
      * @param warnings receives entries that are not backed up, although somebody may need them
      */
-    public LiveWalk(Path root, List<Tablespace> tablespaces, String version, Consumer<String> warnings)
+    public LiveWalk(
+            Path root, List<Tablespace> tablespaces, String version, Exclusions exclusions, Consumer<String> warnings)
             throws IOException {
+        this.exclusions = exclusions;
         this.warnings = warnings;
         for (Tablespace tablespace : tablespaces) {
             this.tablespaces.put(
@@ -95,6 +99,9 @@ public final class LiveWalk implements AutoCloseable {
         }
         try {
             FileStat stat = FileStat.of(onDisk);
+            if (exclusions.cover(path)) {
+                return stat.isDirectory() ? new SourceDirectory(path, stat) : null;
+            }
             if (path.isDirectlyBelow(WAL)) {
                 return stat.isDirectory() && LeftOut.content(path) ? new SourceDirectory(path, stat) : null;
             }

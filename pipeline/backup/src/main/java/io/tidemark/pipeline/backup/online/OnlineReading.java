@@ -23,6 +23,7 @@ import io.tidemark.pipeline.stage.tar.TarEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -248,6 +249,8 @@ public final class OnlineReading implements AutoCloseable {
         if (!location.startsWith("/")) {
             return new Piece.Bare(new SourceDirectory(path, directory), Evidence.Sent.NOTHING);
         }
+        manifest.exclusions()
+                .requireKept(server.dataDirectory().orElse(null), Map.of(Path.of(location), "a tablespace"));
         LinkTarget target = LinkTarget.ofBytes(location.getBytes(StandardCharsets.UTF_8));
         tablespaces.add(new Tablespace(oid, target, server.inside(location), server.directoryMode()));
         FileStat link = FileStat.ofServer(TarEntry.Kind.LINK, 0, 0, clock.instant());
@@ -261,7 +264,14 @@ public final class OnlineReading implements AutoCloseable {
             throw new IntegrityFailed("the server sends an archive that it has not announced: '" + name + "'");
         }
         mainBegun |= main;
-        return new TarPieces(name + " of " + server.where(), prefix, server.shape(), torn(), headerFiles, slots);
+        return new TarPieces(
+                name + " of " + server.where(),
+                prefix,
+                server.shape(),
+                torn(),
+                headerFiles,
+                slots,
+                manifest.exclusions());
     }
 
     private void endArchive() {

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.piece.ClusterShape;
 import io.tidemark.pipeline.backup.piece.FileProgress.Pages;
 import io.tidemark.pipeline.backup.server.FoundConfiguration;
+import io.tidemark.pipeline.backup.server.NeededFiles;
 import io.tidemark.pipeline.backup.source.DataDirectory;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
@@ -58,9 +59,10 @@ public record OnlineServer(
         List<String> sourceFiles) {
     private static final String ASKED =
             "'block_size','wal_block_size','segment_size','wal_segment_size','data_checksums','data_directory_mode',"
-                    + "'data_directory','config_file','hba_file','ident_file','hosts_file','archive_mode','archive_command',"
+                    + "'data_directory','config_file','hba_file','ident_file','archive_mode','archive_command',"
                     + "'archive_library','full_page_writes','wal_level','shared_preload_libraries',"
-                    + "'pg_tde.wal_encrypt','port','summarize_wal','wal_log_hints'";
+                    + "'pg_tde.wal_encrypt','port','summarize_wal','wal_log_hints','"
+                    + String.join("','", NeededFiles.SETTINGS) + "'";
 
     private static final String STATE =
             "select pg_is_in_recovery() as standby, extract(epoch from pg_postmaster_start_time()) as started";

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.piece.Piece.Chunk;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.DigestStage;
@@ -23,6 +24,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
@@ -54,6 +56,7 @@ public final class ServerManifest implements AutoCloseable {
 
     private final Spill spill;
     private final EntrySort entries;
+    private final Exclusions exclusions;
     private Spill.@Nullable Writer writer;
     private Spill.@Nullable Run run;
     private long length;
@@ -64,6 +67,12 @@ public final class ServerManifest implements AutoCloseable {
     public ServerManifest(BackupSettings settings, RandomGenerator random) {
         this.spill = new Spill(settings.spillDirectory(), random);
         this.entries = new EntrySort(spill, settings.sortBytes());
+        this.exclusions = Exclusions.of(settings.excluded());
+    }
+
+    /** Returns what the manifest does not name, even if the server has sent it. */
+    Exclusions exclusions() {
+        return exclusions;
     }
 
     /** Accepts files without a checksum. A server that sends its data always names one. */
@@ -95,11 +104,28 @@ public final class ServerManifest implements AutoCloseable {
         }
         run = writer.end();
         requireChecksum();
-        try (JsonReader in = new JsonReader(new InputStreamReader(content(), StandardCharsets.UTF_8))) {
-            read(in);
+        try {
+            if (!exclusions.paths().isEmpty()) {
+                leaveOut();
+            }
+            try (JsonReader in = new JsonReader(new InputStreamReader(content(), StandardCharsets.UTF_8))) {
+                read(in);
+            }
         } catch (JsonParseException | IllegalStateException | NumberFormatException e) {
             throw new IntegrityFailed("the server's backup manifest cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    private void leaveOut() throws IOException {
+        Spill.Writer shorter = spill.newRun();
+        try (InputStream whole = content()) {
+            length = new ManifestWithout(shorter)
+                    .copy(
+                            whole,
+                            json -> !exclusions.cover(
+                                    file(new JsonReader(new StringReader(json))).path()));
+        }
+        run = shorter.end();
     }
 
     /** Returns its entries, sorted by path. */

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.backup.piece.SourceEntry;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.piece.TornPages;
+import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -33,10 +34,12 @@ final class TarPieces {
     private final TornPages torn;
     private final HeaderFiles headerFiles;
     private final ConcurrentLinkedQueue<ChunkSlot> slots;
+    private final Exclusions exclusions;
     private final TarStream tar;
     private @Nullable FileCut file;
     private @Nullable FilePath keeping;
     private long keepingLeft;
+    private boolean skips;
 
     /**
      * @param where name of the archive for messages
@@ -49,13 +52,15 @@ final class TarPieces {
             ClusterShape shape,
             TornPages torn,
             HeaderFiles headerFiles,
-            ConcurrentLinkedQueue<ChunkSlot> slots) {
+            ConcurrentLinkedQueue<ChunkSlot> slots,
+            Exclusions exclusions) {
         this.where = where;
         this.prefix = prefix;
         this.shape = shape;
         this.torn = torn;
         this.headerFiles = headerFiles;
         this.slots = slots;
+        this.exclusions = exclusions;
         this.tar = new TarStream(where);
     }
 
@@ -89,6 +94,11 @@ final class TarPieces {
 
     private @Nullable Piece begun(TarEntry entry) {
         FilePath path = path(entry);
+        // The server sends all files, whatever the setting says.
+        skips = entry.kind() == TarEntry.Kind.DIRECTORY ? exclusions.coverParentOf(path) : exclusions.cover(path);
+        if (skips) {
+            return null;
+        }
         FileStat stat =
                 FileStat.ofServer(entry.kind(), entry.mode(), entry.size(), Instant.ofEpochSecond(entry.modified()));
         return switch (entry.kind()) {
@@ -124,6 +134,11 @@ final class TarPieces {
 
     private @Nullable Chunk content(ByteBuffer in) {
         int length = tar.contentIn(in);
+        if (skips) {
+            in.position(in.position() + length);
+            tar.took(length);
+            return null;
+        }
         FilePath kept = keeping;
         if (kept != null) {
             headerFiles.add(kept, in.slice().limit(length));

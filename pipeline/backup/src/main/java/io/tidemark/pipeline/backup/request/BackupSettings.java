@@ -4,9 +4,10 @@ import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.stage.Compress;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
- * Settings for speed and memory. They change nothing in what a backup restores.
+ * Settings for speed and memory, and the paths that a backup leaves out.
  *
  * @param level compression level of Zstandard, 1 to 19
  * @param chunksInFlight how many chunks are read, checked and compressed at the same time; each takes 2 MiB
@@ -16,6 +17,7 @@ import java.nio.file.Path;
  * @param spillDirectory where the rest of a long manifest waits, encrypted under a key that only this process has
  * @param tool name and version of this program, stored with each object
  * @param format of the manifest, and so of new page lists
+ * @param excluded relative to the data directory
  */
 public record BackupSettings(
         int level,
@@ -25,7 +27,8 @@ public record BackupSettings(
         int sortBytes,
         Path spillDirectory,
         String tool,
-        BackupFormat format) {
+        BackupFormat format,
+        List<String> excluded) {
     /** The memory for one chunk, as it was read and compressed. */
     public static final int SLOT_BYTES = 2 * ChunkReference.MAX_CHUNK_BYTES + (16 << 10);
 
@@ -54,7 +57,7 @@ public record BackupSettings(
             int sortBytes,
             Path spillDirectory,
             String tool) {
-        this(level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, BackupFormat.FIRST);
+        this(level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, BackupFormat.FIRST, List.of());
     }
 
     /** Settings that upload one pack at a time. */
@@ -87,7 +90,13 @@ public record BackupSettings(
     }
 
     public BackupSettings in(BackupFormat other) {
-        return new BackupSettings(level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, other);
+        return new BackupSettings(
+                level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, other, excluded);
+    }
+
+    public BackupSettings excluding(List<String> paths) {
+        return new BackupSettings(
+                level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, format, paths);
     }
 
     /** Returns the share of a memory budget for the parts of uploads to buckets. */

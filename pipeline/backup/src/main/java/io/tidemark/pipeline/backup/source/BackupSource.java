@@ -31,16 +31,16 @@ import java.util.function.Consumer;
  *
  * @param keys all keys of pg_tde in the directory; lent
  */
-public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys) {
+public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys, Exclusions exclusions) {
     /** The kernel takes the times of files from a clock that it sets at least a hundred times a second. */
     private static final Duration LAG_OF_FILE_TIMES = Duration.ofMillis(10);
 
-    public static BackupSource of(DataDirectory directory, SeenKeys keys) throws IOException {
-        return new BackupSource(directory, WalSpan.of(directory.control(), directory.wal(), keys), keys);
+    public static BackupSource of(DataDirectory directory, SeenKeys keys, Exclusions exclusions) throws IOException {
+        return new BackupSource(directory, WalSpan.of(directory.control(), directory.wal(), keys), keys, exclusions);
     }
 
     public SourceWalk walk(Consumer<String> warnings) throws IOException {
-        return new SourceWalk(directory, wal, warnings);
+        return new SourceWalk(directory, wal, exclusions, warnings);
     }
 
     /** @throws RefusedForSafety if a server runs on the directory, or ran since it was inspected */

@@ -27,13 +27,15 @@ public final class SourceWalk implements AutoCloseable {
 
     private final DataDirectory source;
     private final WalSpan wal;
+    private final Exclusions exclusions;
     private final Consumer<String> warnings;
     private final Deque<OpenDirectory> levels = new ArrayDeque<>();
 
     /** @param warnings receives entries that are not backed up, although somebody may need them */
-    SourceWalk(DataDirectory source, WalSpan wal, Consumer<String> warnings) throws IOException {
+    SourceWalk(DataDirectory source, WalSpan wal, Exclusions exclusions, Consumer<String> warnings) throws IOException {
         this.source = source;
         this.wal = wal;
+        this.exclusions = exclusions;
         this.warnings = warnings;
         levels.push(OpenDirectory.open(null, source.root()));
     }
@@ -81,6 +83,9 @@ public final class SourceWalk implements AutoCloseable {
             stat = FileStat.of(onDisk);
         } catch (NoSuchFileException e) {
             throw new RefusedForSafety(onDisk + " vanished while the directory was read: it is not stopped", e);
+        }
+        if (exclusions.cover(path)) {
+            return stat.isDirectory() ? Optional.of(new SourceDirectory(path, stat)) : Optional.empty();
         }
         if (path.isDirectlyBelow(WAL)) {
             return walEntry(path, stat);

@@ -186,6 +186,11 @@ public final class SeenKeys implements AutoCloseable {
         return captures.isEmpty();
     }
 
+    /** Returns pg_tde's files as they were at the last look. */
+    public TdeFiles files() {
+        return files;
+    }
+
     /** Whether pg_tde has any files, with keys or without. */
     public boolean hasFiles() {
         return !files.names().isEmpty();

@@ -68,6 +68,14 @@ public final class ScheduleSettings {
             "A file or a directory on the server's host that each backup stores with the server's configuration, such as a TLS key. Without this setting, no private key and no key ring outside of the data directory is stored.",
             "/etc/ssl/private/db.key");
 
+    public static final Setting<String> EXCLUDE = new Setting<>(
+            "cluster.*.backup.exclude.#",
+            new ExcludedPath(),
+            null,
+            Disclosure.OPEN,
+            "A file or a directory that backups leave out, relative to the data directory. A directory is restored empty. Paths that PostgreSQL or pg_tde needs are refused.",
+            "log");
+
     private static final Setting<CronExpression> VERIFY = new Setting<>(
             "cluster.*.verify.schedule",
             new CronText(),
@@ -81,7 +89,7 @@ public final class ScheduleSettings {
 
     /** Sorted by command, because the settings of one command must stand together in a configuration file. */
     static final List<Setting<?>> ALL = Stream.<List<? extends Setting<?>>>of(
-                    List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE, CONFIG_FILES),
+                    List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE, CONFIG_FILES, EXCLUDE),
                     JOBS,
                     RehearsalSettings.OTHERS,
                     ReceiveSettings.ALL,

@@ -158,7 +158,8 @@ final class ConfigurationBuilder {
                         values.orNull(CheckSettings.MAX_KEY_AGE, name),
                         values.orNull(CheckSettings.RPO, name),
                         values.orNull(CheckSettings.RTO, name)),
-                listed(ScheduleSettings.CONFIG_FILES, name));
+                listed(ScheduleSettings.CONFIG_FILES, name),
+                listed(ScheduleSettings.EXCLUDE, name));
     }
 
     private <T> List<T> listed(Setting<T> setting, String cluster) {

@@ -37,10 +37,7 @@ final class PgBackRestAdvice {
             Map.entry("link-", RESTORE),
             Map.entry("tablespace-map", RESTORE),
             Map.entry("recovery-option", RESTORE),
-            Map.entry("archive-mode", RESTORE),
-            Map.entry(
-                    "exclude",
-                    "leaves files out of backups: Tidemark's backups have everything that belongs to the cluster"));
+            Map.entry("archive-mode", RESTORE));
 
     /** Settings whose names begin like this need no replacement: Tidemark does the same by itself, or does not need it. */
     private static final List<String> UNNEEDED = List.of(

@@ -103,6 +103,7 @@ final class PgBackRestTranslation {
                 target.history().add(name, repository, byHand.isPresent() ? KeptHistory.Rule.EVERYTHING : rule);
             }
             server(name, settings);
+            exclusions(name, settings);
             stanza.ofOtherCommands().stream()
                     .filter(one -> !one.name().matches("repo[0-9]+-retention-full.*") && !settings.had(one))
                     .forEach(one -> PgBackRestAdvice.leftOver(one, target));
@@ -185,6 +186,20 @@ final class PgBackRestTranslation {
         settings.take("backup-standby")
                 .filter(one -> !one.value().equals("n"))
                 .ifPresent(one -> target.set("cluster." + name + ".backup.prefer", one, "standby"));
+    }
+
+    /** A variable separates its paths by colons. */
+    private void exclusions(String name, SettingList settings) {
+        int number = 0;
+        for (ToolSetting one : settings.takeAll("exclude")) {
+            for (String path : one.original().startsWith("PGBACKREST_")
+                    ? one.value().split(":", -1)
+                    : new String[] {one.value()}) {
+                if (!path.isEmpty() && target.set("cluster." + name + ".backup.exclude." + number, one, path)) {
+                    number++;
+                }
+            }
+        }
     }
 
     /** Returns the names of the repositories that a stanza uses. */

@@ -25,6 +25,16 @@ final class SettingList {
                 .filter(one -> !one.value().isEmpty());
     }
 
+    /** Removes a setting that may be repeated, and returns its values. Only the section that counts for {@link #take} gives them. */
+    List<ToolSetting> takeAll(String name) {
+        return take(name).stream()
+                .flatMap(last -> written.stream()
+                        .filter(one -> one.name().equals(name)
+                                && one.section().equals(last.section())
+                                && !one.value().isEmpty()))
+                .toList();
+    }
+
     /** Removes several names of the same setting, and returns the first one that has a value. */
     Optional<ToolSetting> takeFirst(String... names) {
         Optional<ToolSetting> first = Optional.empty();

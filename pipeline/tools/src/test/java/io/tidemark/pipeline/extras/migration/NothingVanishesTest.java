@@ -70,6 +70,25 @@ final class NothingVanishesTest {
     }
 
     @Test
+    void pgBackRest_carriesItsExclusionsOver_exceptThoseThatARestoreNeeds() throws IOException {
+        MigrationResult migrated = migrated("pgbackrest.conf", """
+                [global]
+                exclude=overridden
+                [main]
+                pg1-path=/data
+                exclude=log/
+                exclude=pg_xact/
+                exclude=dumps/nightly.sql
+                """);
+
+        assertThat(migrated.configuration())
+                .contains("- log/", "- dumps/nightly.sql")
+                .doesNotContain("overridden", "pg_xact");
+        assertThat(remarks(migrated)).containsKey("2 exclude");
+        assertThat(remarks(migrated).get("6 exclude")).contains("is not accepted");
+    }
+
+    @Test
     void barman_namesWhatIsOffOrOverridden() throws IOException {
         MigrationResult migrated = migrated("barman.conf", BARMAN + """
                 barman_home = /srv/barman

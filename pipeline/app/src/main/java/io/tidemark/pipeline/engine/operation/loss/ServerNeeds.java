@@ -93,7 +93,7 @@ final class ServerNeeds {
         }
     }
 
-    /** Whether the primary's own files were read. The repository also remembers nodes that are gone, so these say better what is live. */
+    /** Whether the primary's own files were read. They then decide which keys are in use, because the repository also names nodes that are gone. */
     boolean knowsPrimary() {
         return knowsPrimary;
     }

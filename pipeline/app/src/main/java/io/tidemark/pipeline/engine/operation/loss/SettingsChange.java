@@ -2,6 +2,8 @@ package io.tidemark.pipeline.engine.operation.loss;
 
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
+import io.tidemark.pipeline.backup.server.NeededFiles;
+import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
@@ -10,15 +12,17 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 
-/** Judges a change of the configuration file. The next archive_command reads the file, so a valid change can still stop archiving. */
+/** Judges a change of the configuration file. The next archive_command reads the file, so a valid change can still stop archiving or backups. */
 public record SettingsChange(Site site, EffectiveConfiguration before, Configuration after) {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /** Blocks. */
-    public void requireArchivingGoesOn() {
+    public void requireProtectionGoesOn() {
         Configuration old = before.configuration();
         if (after.repositories().isEmpty() && !old.repositories().isEmpty()) {
             throw new RefusedForSafety(
@@ -27,6 +31,9 @@ public record SettingsChange(Site site, EffectiveConfiguration before, Configura
         }
         for (ClusterSettings cluster : old.clusters().values()) {
             ClusterSettings changed = after.clusters().get(cluster.name());
+            if (changed != null && !cluster.excluded().containsAll(changed.excluded())) {
+                requireNeededKept(changed);
+            }
             String root = changed == null ? null : changed.root();
             if (root != null && !root.equals(cluster.root())) {
                 old.repositories().values().stream()
@@ -37,7 +44,18 @@ public record SettingsChange(Site site, EffectiveConfiguration before, Configura
         }
     }
 
-    /** A repository that does not open today proves nothing: the new root may be what it needs. */
+    private static void requireNeededKept(ClusterSettings cluster) {
+        Path data = cluster.dataDirectory();
+        try {
+            if (data != null) {
+                Exclusions.of(cluster.excluded()).requireKept(data, NeededFiles.in(data, cluster.configFiles()));
+            }
+        } catch (IOException notHere) {
+            // Each backup asks the server the same question.
+        }
+    }
+
+    /** Refuses a root that the repository does not have. If the repository does not open today, the new root may be the right one. */
     private void requireRoot(ClusterSettings cluster, RepositorySettings settings, String root) {
         Site present = site.with(before, Occasion.COMMAND, event -> {});
         try (Repository repository = awaitOptional(Mono.defer(() -> present.open(cluster, settings))

@@ -33,7 +33,7 @@ public record OldHost(RestorePlan plan) {
 
     /** Returns whether the directory has a restore whose recovery has not ended. Fails if a server runs there. */
     public static boolean wasInterrupted(Path directory) {
-        if (Files.isReadable(directory) && runsIn(directory)) {
+        if (Files.isReadable(directory) && RunningServer.runsIn(directory)) {
             throw new RefusedForSafety(
                     "a server runs in " + directory,
                     "if an interrupted --take-over has started it, its log says when the recovery has ended: go on with `tidemark setup --adopt`"
@@ -41,14 +41,6 @@ public record OldHost(RestorePlan plan) {
         }
         return Files.exists(directory.resolve("recovery.signal"))
                 && Files.exists(directory.resolve("global/pg_control"));
-    }
-
-    private static boolean runsIn(Path directory) {
-        try {
-            return RunningServer.on(directory).isPresent();
-        } catch (IOException e) {
-            throw new UsageError("cannot look at " + directory + ": " + SystemWords.of(e), e);
-        }
     }
 
     /** Fails if a primary of this cluster runs on this host. Returns a sentence about the last sign of the old host. */

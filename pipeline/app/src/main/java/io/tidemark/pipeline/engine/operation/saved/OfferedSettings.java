@@ -39,9 +39,9 @@ public final class OfferedSettings {
                     + "storage-class|access-tier|encryption|kms-key|object-lock\\..*|checksum|single-writer|part-size))");
 
     /** These have text as their value, which is only the name of something in the cluster or in the configuration. */
-    private static final Pattern ONLY_A_NAME =
-            Pattern.compile("repository\\.[^.]+\\.s3\\.single-writer|cluster\\.[^.]+\\.("
-                    + "node|receive\\.slot|check\\.silence\\..*|rehearse\\.repositories\\..*|tde\\.providers\\..*)");
+    private static final Pattern ONLY_A_NAME = Pattern.compile(
+            "repository\\.[^.]+\\.s3\\.single-writer|cluster\\.[^.]+\\.("
+                    + "node|backup\\.exclude\\..*|receive\\.slot|check\\.silence\\..*|rehearse\\.repositories\\..*|tde\\.providers\\..*)");
 
     private final Map<String, String> harmless = new LinkedHashMap<>();
     private final Map<String, String> sensitive = new LinkedHashMap<>();
