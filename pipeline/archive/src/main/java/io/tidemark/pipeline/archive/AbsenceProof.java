@@ -14,6 +14,8 @@ import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -181,9 +183,28 @@ final class AbsenceProof {
                                 .filter(history -> history.endOf(timeline)
                                         .filter(end -> !end.isBefore(from))
                                         .isPresent())
+                                .filterWhen(history ->
+                                        leavesAnother(history, timeline).map(other -> !other))
                                 .map(history -> "a timeline that left this one later is there: " + name),
                         1))
                 .next();
+    }
+
+    /** Emits whether a later timeline is known to come from another timeline with this number than the one that the server follows. */
+    private Mono<Boolean> leavesAnother(TimelineHistory later, TimelineId timeline) {
+        if (timeline.equals(TimelineId.FIRST)) {
+            return Mono.just(false);
+        }
+        SealedObjects objects = repository.objects();
+        Optional<String> chosen = request.branch().sha256Of(timeline + ".history");
+        return StoredHistory.orNone(objects, system, timeline)
+                .filter(stored -> !stored.ancestors().isEmpty() && !later.descendsFrom(stored))
+                .filterWhen(stored -> chosen.isEmpty()
+                        ? Mono.just(true)
+                        : objects.facts(ObjectNames.history(system, timeline))
+                                .map(facts -> facts.sha256().equals(chosen.get())))
+                .onErrorComplete(Unreadable::isAboutOneObject)
+                .hasElement();
     }
 
     private Mono<TimelineHistory> history(ObjectName name) {

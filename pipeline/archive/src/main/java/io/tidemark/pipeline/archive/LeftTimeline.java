@@ -103,16 +103,4 @@ final class LeftTimeline {
                                         TimelineId.of(own.timeline().number() + next)),
                                 1)));
     }
-
-    /**
-     * Returns whether the repository has another timeline of the same number, after this server has left its own. Two servers
-     * that are promoted at once give their new timelines the same number. Their segments must not be mixed, whichever of them
-     * arrive first. While the server is still on the timeline, its history file is refused first, and archiving stops there.
-     */
-    Mono<Boolean> hasNamesake(Repository repository) {
-        return left == null || own.ancestors().isEmpty()
-                ? Mono.just(false)
-                : StoredHistory.orNone(repository.objects(), origin.system(), own.timeline())
-                        .map(stored -> !stored.ancestors().isEmpty() && !stored.equals(own));
-    }
 }

@@ -22,6 +22,7 @@ import reactor.core.publisher.Mono;
  * @param left what is known about the end of the file's timeline; null if the file comes from a repository and not from a
  *     server
  * @param unfinished the same segment, prepared as a partial one; null if it cannot be one
+ * @param history the server's history of the file's timeline; null if it has no sound one, and for a history file itself
  */
 record PreparedFile(
         WalFileName name,
@@ -29,17 +30,21 @@ record PreparedFile(
         Supplier<Flux<ByteBuf>> content,
         SealedBody body,
         @Nullable LeftTimeline left,
-        @Nullable Supplier<PreparedFile> unfinished) {
+        @Nullable Supplier<PreparedFile> unfinished,
+        HistoryFirst.@Nullable Own history) {
 
     /** For a segment that comes from a repository and not from a server. */
     PreparedFile(WalFileName name, @Nullable Node asFoundAt, Supplier<Flux<ByteBuf>> content, SealedBody body) {
-        this(name, asFoundAt, content, body, null, null);
+        this(name, asFoundAt, content, body, null, null, null);
     }
 
     /** Returns the same segment with a note that pg_tde's key files are stored under this name. */
     PreparedFile withCapture(CaptureName capture) {
-        return new PreparedFile(
-                name, asFoundAt, content, body.with("tdeCapture", capture.toString()), left, unfinished);
+        return with("tdeCapture", capture.toString());
+    }
+
+    PreparedFile with(String fact, String value) {
+        return new PreparedFile(name, asFoundAt, content, body.with(fact, value), left, unfinished, history);
     }
 
     /** Returns the same file; no repository shows it before {@code other} has completed. */
@@ -51,7 +56,12 @@ record PreparedFile(
                 content,
                 body.after(other),
                 left,
-                partial == null ? null : () -> partial.get().after(other));
+                partial == null ? null : () -> partial.get().after(other),
+                history);
+    }
+
+    PreparedFile onTimeline(HistoryFirst.@Nullable Own own) {
+        return new PreparedFile(name, asFoundAt, content, body, left, unfinished, own);
     }
 
     /** Returns the digest that stands for the content in names of objects. */

@@ -41,14 +41,6 @@ final class RepositoryPush {
      * @return fails with {@link IntegrityFailed} if other content is stored under the name. That object is not touched
      */
     Mono<Void> run() {
-        LeftTimeline left = file.left();
-        Mono<Boolean> namesake = left == null || file.name() instanceof WalFileName.History
-                ? Mono.just(false)
-                : left.hasNamesake(repository);
-        return namesake.flatMap(other -> other ? keepOfOtherTimeline() : underItsName());
-    }
-
-    private Mono<Void> underItsName() {
         return Mono.defer(this::name)
                 .flatMap(name -> repository.objects().put(name, file.body()))
                 .onErrorResume(
@@ -91,11 +83,24 @@ final class RepositoryPush {
         });
     }
 
-    private Mono<Void> keepOfOtherTimeline() {
+    /**
+     * Keeps the file as conflicting WAL, because the repository has another timeline of its number. The two must not be mixed, even where
+     * the names of their segments differ. Fails while the server is still on that timeline.
+     */
+    Mono<Void> keepOfOtherTimeline() {
         return keptAsRival().flatMap(kept -> {
             if (!isKept(kept)) {
                 return Mono.error(
                         new IntegrityFailed(kept.name() + " in " + repository + " is held by another object"));
+            }
+            if (whyItPasses().isEmpty()) {
+                events.report(event(ArchiveEvent.RIVAL_KEPT, kept.name()));
+                return Mono.error(new IntegrityFailed(
+                        repository + " has another timeline "
+                                + file.name().timeline().number()
+                                + " than this server: two servers were promoted and gave it the same number; "
+                                + file.name() + " is kept as " + kept.name(),
+                        StoredHistory.NEW_NUMBER));
             }
             events.report(event(ArchiveEvent.RIVAL_PASSED, kept.name())
                     .with("why", "the repository has another timeline of this number"));
@@ -156,7 +161,7 @@ final class RepositoryPush {
         });
     }
 
-    private Mono<PutReceipt> keptAsRival() {
+    Mono<PutReceipt> keptAsRival() {
         return digest().map(digest -> ObjectNames.rival(
                         system, file.name().timeline(), file.name().toString(), digest))
                 .flatMap(rival -> repository.objects().put(rival, file.body()));

@@ -26,6 +26,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.OutageMemory;
 import io.tidemark.pipeline.keys.RepositoryOutages;
+import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.OpenPgTde;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -49,7 +50,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@link ServerKeys} finds out whether pg_tde has encrypted the segment, and fetches the keys.
  * <li>{@link WalPreparation} makes a {@link PreparedFile}. {@link SegmentFlow#in} has the stages of a segment.
  * <li>Each repository gets the file by itself. {@link CaptureFirst} stores pg_tde's key files there, if the segment needs them;
- * then {@link RepositoryPush} stores the file under its name, unless something else has that name.
+ * {@link HistoryFirst} makes sure that the timeline is this server's; then {@link RepositoryPush} stores the file under its name, unless something else has that name.
  * </ol>
  *
  * <p>Success means that every required repository has the file durably. Optional repositories get it too if they are quick
@@ -89,6 +90,7 @@ public final class WalArchiver {
     private final PushSettings settings;
     private final WalPreparation preparation;
     private final CaptureFirst capture;
+    private final HistoryFirst histories;
     private final RememberedAnswers memory;
     private final OptionalPushes optional;
     private final Scheduler files;
@@ -101,16 +103,22 @@ public final class WalArchiver {
      * @param captures repositories that are known to have pg_tde's key files as they are now
      * @param outages whether the principal key could not be fetched lately
      * @param repositories optional repositories that could not be reached lately
+     * @param histories repositories that are known to have this server's history of a timeline
      */
     public record RememberedAnswers(
-            AdmissionMemory admissions, CaptureMemory captures, OutageMemory outages, RepositoryOutages repositories) {
+            AdmissionMemory admissions,
+            CaptureMemory captures,
+            OutageMemory outages,
+            RepositoryOutages repositories,
+            TimeMarks histories) {
         /** Keeps all answers in files, so that the next process has them too. */
         public static RememberedAnswers in(MemoryDirectory directory) {
             return new RememberedAnswers(
                     /* admissions= */ directory,
                     /* captures= */ directory,
                     /* outages= */ directory,
-                    /* repositories= */ directory);
+                    /* repositories= */ directory,
+                    /* histories= */ directory);
         }
     }
 
@@ -141,6 +149,7 @@ public final class WalArchiver {
                 memory.captures(),
                 clock,
                 events);
+        this.histories = new HistoryFirst(origin.system(), memory.histories(), files, events);
         this.memory = memory;
         this.optional = new OptionalPushes(repositories, memory.repositories(), clock, events);
         this.files = files;
@@ -357,7 +366,7 @@ public final class WalArchiver {
     private Mono<Void> store(Repository repository, PreparedFile file, SegmentKeys keys) {
         return Systems.requireAdmitted(repository, origin.system(), origin.postgres(), memory.admissions())
                 .then(Mono.defer(() -> capture.into(repository, keys, file)))
-                .flatMap(stored -> new RepositoryPush(repository, origin.system(), stored, events).run());
+                .flatMap(stored -> histories.store(repository, stored));
     }
 
     /** KeysChanged is no failure of a repository: the whole push begins again. */

@@ -22,6 +22,8 @@ import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -90,10 +92,27 @@ final class WalPreparation {
         LeftTimeline left = LeftTimeline.of(origin, histories, known, files);
         if (segment.isPresent()) {
             return segment(
-                    new OfferedSegment(file, keys, histories.of(name.timeline()), left), segment.get(), extent(name));
+                            new OfferedSegment(file, keys, histories.of(name.timeline()), left),
+                            segment.get(),
+                            extent(name))
+                    .onTimeline(ownHistory(file, left));
         }
         SealedBody body = name instanceof WalFileName.BackupHistory label ? backupHistory(file, label) : history(file);
-        return new PreparedFile(name, null, file::bytes, body, left, null);
+        return new PreparedFile(name, null, file::bytes, body, left, null, ownHistory(file, left));
+    }
+
+    private HistoryFirst.@Nullable Own ownHistory(OfferedFile offered, LeftTimeline left) {
+        WalFileName name = new WalFileName.History(offered.name().timeline());
+        Path path = offered.path().resolveSibling(name.toString());
+        if (name.equals(offered.name()) || !Files.isRegularFile(path)) {
+            return null;
+        }
+        OfferedFile file = OfferedFile.at(path, files);
+        return refusal(file) != null
+                ? null
+                : new HistoryFirst.Own(
+                        new PreparedFile(name, null, file::bytes, text(file, Facts.HISTORY), left, null, null),
+                        LocalHistories.text(path));
     }
 
     /** Refuses a segment of the wrong size, before any repository or key server is asked. */
@@ -191,7 +210,7 @@ final class WalPreparation {
         WalFileName file = extent == Extent.WHOLE ? new WalFileName.Segment(name) : new WalFileName.Partial(name);
         if (state == WalState.AS_FOUND) {
             SealedBody body = segments.stillEncrypted(segment, origin.segmentSize(), found);
-            return new PreparedFile(file, node, found, body, offered.left(), null);
+            return new PreparedFile(file, node, found, body, offered.left(), null, null);
         }
         UnaryOperator<Flux<ByteBuf>> decrypt =
                 state == WalState.PLAIN ? UnaryOperator.identity() : decryption(segment, offered.own(), keys);
@@ -201,7 +220,8 @@ final class WalPreparation {
                 () -> Flux.defer(found).transform(decrypt),
                 segments.in(segment, offered.own(), Flux.defer(found), decrypt),
                 offered.left(),
-                extent == Extent.WHOLE ? () -> segment(offered, name, Extent.PARTIAL) : null);
+                extent == Extent.WHOLE ? () -> segment(offered, name, Extent.PARTIAL) : null,
+                null);
     }
 
     /** Returns the file's bytes. When they have been read, pg_tde/wal_keys must still be the file that the keys came from. */

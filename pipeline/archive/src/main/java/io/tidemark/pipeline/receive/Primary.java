@@ -27,6 +27,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SystemIdentification;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
@@ -140,9 +141,36 @@ record Primary(
             throw new IntegrityFailed(
                     "the archive has another timeline " + timeline.number() + " than "
                             + connection.server().where() + ": two servers were promoted to the same timeline",
-                    "decide which one is production; docs/recover/branches.md says how");
+                    StoredHistory.NEW_NUMBER);
         }
         return StoredHistory.parse(timeline, content);
+    }
+
+    /**
+     * Returns the start of the first segment, from this one on, that may be streamed. If a repository has another timeline under the number of an
+     * ancestor, pieces of that ancestor would pass as the other one's. archive-push keeps its segments as conflicting WAL.
+     */
+    Lsn afterNamesakes(Lsn segmentStart, Targets targets) {
+        Lsn first = segmentStart;
+        for (TimelineHistory.Ancestor ancestor : history.ancestors()) {
+            Lsn end = ancestor.end().alignedDown(size.bytes());
+            if (first.isBefore(end) && hasNamesake(ancestor.timeline(), targets)) {
+                first = end;
+            }
+        }
+        return first;
+    }
+
+    private boolean hasNamesake(TimelineId ancestor, Targets targets) {
+        if (ancestor.equals(TimelineId.FIRST)) {
+            return false;
+        }
+        ByteBuffer file = await(connection.timelineHistory(history.timeline())).content();
+        return history.textOf(ancestor, StandardCharsets.ISO_8859_1.decode(file).toString())
+                .filter(own -> targets.all().stream()
+                        .anyMatch(repository -> await(StoredHistory.differs(repository.objects(), system, ancestor, own)
+                                .defaultIfEmpty(false))))
+                .isPresent();
     }
 
     /** The server is asked after the repositories, because it goes on meanwhile. */

@@ -44,7 +44,7 @@ record StartSearch(Primary primary, Targets targets) {
                 break;
             }
         }
-        return firstLackingFrom(first);
+        return firstLackingFrom(primary.afterNamesakes(first, targets));
     }
 
     /** Does the same without going back. */

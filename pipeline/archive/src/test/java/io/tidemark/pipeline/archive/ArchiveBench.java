@@ -21,6 +21,7 @@ import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.keys.OutageMemory;
 import io.tidemark.pipeline.keys.RepositoryOutages;
+import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.stage.Bytes;
@@ -74,6 +75,7 @@ public final class ArchiveBench implements AutoCloseable {
     CaptureMemory captures = CaptureMemory.none();
     OutageMemory outages = OutageMemory.none();
     RepositoryOutages repositoryOutages = RepositoryOutages.none();
+    TimeMarks histories = TimeMarks.none();
     SystemIdentifier system = SYSTEM_ID;
     WalSegmentSize segmentSize = WalSegmentSize.MIN;
     int postgres = 17;
@@ -162,7 +164,7 @@ public final class ArchiveBench implements AutoCloseable {
                 server(),
                 settings(),
                 new Compress(1, cpu),
-                new WalArchiver.RememberedAnswers(admissions, captures, outages, repositoryOutages),
+                new WalArchiver.RememberedAnswers(admissions, captures, outages, repositoryOutages, histories),
                 clock,
                 files,
                 events::add);

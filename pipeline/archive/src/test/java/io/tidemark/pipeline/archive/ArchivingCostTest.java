@@ -24,6 +24,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.MemoryStore;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -96,6 +97,21 @@ final class ArchivingCostTest {
 
             requireNormal(a, 1, object);
         }
+    }
+
+    @Test
+    void laterPush_onALaterTimeline_doesNotAskForItsHistoryAgain() throws IOException {
+        bench.histories = memory();
+        bench.onTimeline(2).offer("00000002.history", "1\t0/10000\tx\n".getBytes(StandardCharsets.US_ASCII));
+        String name = "";
+        for (int i = 1; i <= 2; i++) {
+            a.taken();
+            name = "00000002000000000000000" + i;
+            bench.offer(name, ArchiveBench.segment(name, i));
+            StepVerifier.create(bench.push(name)).verifyComplete();
+        }
+
+        requireNormal(a, 1, SYSTEM + "/wal/00000002/0000000200000000/" + name);
     }
 
     @Test

@@ -207,6 +207,43 @@ final class LeftTimelineTest {
         assertThat(store.names()).anyMatch(name -> name.contains("/rival/00000002/" + second));
     }
 
+    /** A copy that was promoted with archive_mode off never offers its history file. The name of its segment is free. */
+    @Test
+    void segment_ofAServerWithAnotherHistory_isRefusedAndKeptBeside() throws IOException {
+        String second = "00000002000000000000000F";
+        bench.onTimeline(2).offer("00000002.history", LEFT_BEFORE);
+        done(bench.push("00000002.history"));
+        bench.offer(second, MadeSegment.of(second, MIB, SYSTEM, 2).full());
+
+        for (String other :
+                List.of("1\t0/E20000\tno recovery target specified\n", "1\t0/E10000\tafter LSN 0/E0FFD8\n")) {
+            bench.offer("00000002.history", history(other));
+            refused(second);
+        }
+
+        assertThat(store.names())
+                .filteredOn(name -> name.contains("/wal/"))
+                .containsExactly(SYSTEM + "/wal/00000002.history");
+        assertThat(store.names())
+                .anyMatch(name -> name.contains("/rival/00000002/" + second))
+                .anyMatch(name -> name.contains("/rival/00000002/00000002.history."));
+    }
+
+    @Test
+    void segment_whoseHistoryWasNeverOffered_takesTheNumberForItsServer() throws IOException {
+        String first = "00000002000000000000000F";
+        String next = "000000020000000000000010";
+        bench.onTimeline(2).offer("00000002.history", LEFT_BEFORE);
+        bench.offer(first, MadeSegment.of(first, MIB, SYSTEM, 1).full());
+        done(bench.push(first));
+
+        bench.offer("00000002.history", history("1\t0/E20000\tno recovery target specified\n"));
+        bench.offer(next, MadeSegment.of(next, MIB, SYSTEM, 2).full());
+
+        refused(next);
+        assertThat(read(SYSTEM + "/wal/00000002.history")).isEqualTo(LEFT_BEFORE);
+    }
+
     @Test
     void emptyHistoryFile_passesOnlyWhereTheRepositoryHasItWhole() throws IOException {
         for (byte[] damaged : List.of(new byte[0], new byte[44], history("1\t0/F1"))) {

@@ -23,6 +23,7 @@ import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.LockProbe;
 import io.tidemark.pipeline.check.recovery.OldKeysProbe;
 import io.tidemark.pipeline.check.recovery.TdeFormatProbe;
+import io.tidemark.pipeline.check.recovery.TimelineProbe;
 import io.tidemark.pipeline.check.replication.PromotionProbe;
 import io.tidemark.pipeline.check.replication.SlotProbe;
 import io.tidemark.pipeline.check.replication.StandbyProbe;
@@ -267,6 +268,9 @@ public final class CheckOperation {
                 if (repository.equals(repositories.get(0))) {
                     run.add(TdeProbe.NAME, new TdeFormatProbe(repository, directory));
                 }
+            }
+            if (directory != null) {
+                run.add("timeline", new TimelineProbe(repository, directory));
             }
             run.add("absence", new AbsenceProbe(system, repository));
             run.add("failover", new FailoverProbe(repository, site.clock()));

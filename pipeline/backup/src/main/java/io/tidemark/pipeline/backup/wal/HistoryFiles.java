@@ -53,7 +53,7 @@ public final class HistoryFiles {
                 ? Mono.error(new IntegrityFailed(
                         receipt.name() + " has a different history than " + where
                                 + " does: two servers were promoted to the same timeline",
-                        "move one of them to a new timeline: stop it, restore it with --latest, and promote that"))
+                        StoredHistory.NEW_NUMBER))
                 : Mono.empty();
     }
 }

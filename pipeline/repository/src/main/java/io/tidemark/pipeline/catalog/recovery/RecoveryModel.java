@@ -50,7 +50,7 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
         TimelinePath newest = timelines.newestFirst().stream()
                 .filter(timeline -> !timelines.isAbandoned(timeline))
                 .flatMap(timeline -> timelines.path(timeline).stream())
-                .filter(path -> backups.stream().anyMatch(path::contains))
+                .filter(path -> backups.stream().anyMatch(backup -> timelines.isOn(backup, path)))
                 .findFirst()
                 .orElseThrow(() -> new RefusedForSafety(
                         "no backup can reach the target",
@@ -87,7 +87,7 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
     /** Returns the backups with which a recovery along a path can begin, in the order in which they end. Their WAL may be missing. */
     public List<Header> candidates(TimelinePath path) {
         return backups.stream()
-                .filter(path::contains)
+                .filter(backup -> timelines.isOn(backup, path))
                 .sorted(Comparator.comparing(backup -> backup.stop().lsn()))
                 .toList();
     }
@@ -105,7 +105,7 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
 
     /** Does the same for one path. */
     public boolean restores(Header backup, TimelinePath path) {
-        return path.contains(backup)
+        return timelines.isOn(backup, path)
                 && timelines.isWhole(backup, path)
                 && backups.stream().anyMatch(one -> one.label().equals(backup.label()));
     }

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SecondObject;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
@@ -38,6 +39,15 @@ import reactor.core.publisher.Mono;
 public record StoredHistory(
         TimelineHistory history, @Nullable Instant begun) {
 
+    /** In the metadata of conflicting WAL from another timeline of the same number: the SHA-256 of that timeline's history file. */
+    public static final String OF_RIVAL = "historySha256";
+
+    /** What a user can do about a server whose timeline has the number of another one. */
+    public static final String NEW_NUMBER =
+            "if this server's rows are the right ones, give it a new timeline: stop it, create standby.signal in its data directory, start it"
+                    + " with restore_command and primary_conninfo empty, SELECT pg_catalog.pg_promote(), and run `tidemark backup`. If that number is taken"
+                    + " too, promote it once more. To refresh a copy that has backups of its own, use restore --become (docs/recover/copies.md)";
+
     /** Reads the history of a timeline. Fails with {@link ObjectMissing}, {@link ForeignObject} or {@link IntegrityFailed} if it cannot be used. */
     public static Mono<StoredHistory> read(SealedObjects objects, SystemIdentifier system, TimelineId timeline) {
         return SecondObject.readWithFallback(
@@ -50,6 +60,26 @@ public record StoredHistory(
         return timeline.equals(TimelineId.FIRST)
                 ? Mono.just(none)
                 : read(objects, system, timeline).map(StoredHistory::history).onErrorReturn(ObjectMissing.class, none);
+    }
+
+    /**
+     * Emits whether the repository has another history file under this number than a server has. Two servers may leave a timeline at the
+     * same position, so the reasons in the files count too. Empty if the repository has no file that can be read.
+     *
+     * @param own the server's file as Latin-1. It may be cut off within its last reason
+     */
+    public static Mono<Boolean> differs(
+            SealedObjects objects, SystemIdentifier system, TimelineId timeline, String own) {
+        return SecondObject.readWithFallback(
+                        objects,
+                        ObjectNames.history(system, timeline),
+                        name -> objects.smallFile(name, TimelineHistory.MAX_BYTES, facts -> {}))
+                .map(stored -> !parse(timeline, stored).equals(TimelineHistory.parse(timeline, own))
+                        || !StandardCharsets.ISO_8859_1
+                                .decode(stored)
+                                .toString()
+                                .startsWith(own))
+                .onErrorComplete(Unreadable::isDamagedOrMissing);
     }
 
     /** Reads the history in exactly this object, which may be a second object or conflicting WAL. */

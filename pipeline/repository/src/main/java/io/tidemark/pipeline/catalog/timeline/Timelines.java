@@ -112,6 +112,20 @@ public final class Timelines {
         return WalReach.along(path, from, size, wal);
     }
 
+    /**
+     * Whether a backup ends on a path. The number of its timeline does not show that: the path may lead through another timeline with that
+     * number, such as production's in the repository of a copy.
+     */
+    public boolean isOn(Header backup, TimelinePath path) {
+        return path.contains(backup)
+                && (backup.timeline().equals(path.timeline())
+                        || known(backup.timeline())
+                                .map(StoredHistory::history)
+                                .filter(stored -> !stored.ancestors().isEmpty())
+                                .map(path.history()::descendsFrom)
+                                .orElse(true));
+    }
+
     /** Whether the path has all WAL that a backup needs itself. The backup of a stopped directory contains that WAL. */
     public boolean isWhole(Header backup, TimelinePath path) {
         return backup.origin() == BackupOrigin.STOPPED || replays(backup, path, backup.archivedUntil());

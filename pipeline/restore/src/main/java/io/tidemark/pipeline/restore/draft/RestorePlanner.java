@@ -185,7 +185,7 @@ public final class RestorePlanner {
         TargetChoice.Choice chosen = choosing.choose();
         TargetChoice.Choice choice =
                 why == null ? chosen : new TargetChoice.Choice(chosen.backup(), chosen.path(), why);
-        histories.requireDecided(choice.path());
+        histories.requireDecided(choice.path(), choice.backup().timeline());
         WalReach reach = timelines.reach(choice.path(), choice.backup().redo());
         Lsn until = new WalProof(
                         aimed,

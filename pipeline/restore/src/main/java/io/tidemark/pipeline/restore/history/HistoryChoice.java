@@ -1,9 +1,12 @@
 package io.tidemark.pipeline.restore.history;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.catalog.sealed.SecondObject;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -15,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -60,18 +65,43 @@ public final class HistoryChoice {
                 undecided.put(timeline, contents);
             }
         }
-        return asked.isPresent()
+        Mono<StoredHistory> history = asked.isPresent()
                 ? SecondObject.readWithFallback(
                         source.objects(),
                         asked.get().object(),
                         name -> StoredHistory.in(source.objects(), name, timeline))
                 : StoredHistory.read(source.objects(), system.system(), timeline);
+        return Mono.justOrEmpty(asked.or(
+                        () -> contents.stream().filter(one -> !one.isRival()).findFirst()))
+                .flatMap(followed -> leaveOutOthers(system, timeline, followed.sha256()))
+                .then(history);
     }
 
-    /** Throws {@link BranchUndecided} if a timeline on the path has two history files and the user has not chosen one. */
-    public synchronized void requireDecided(TimelinePath path) {
+    /** Leaves out the conflicting segments that were written under another history file than the one that the restore follows. */
+    private Mono<Void> leaveOutOthers(Restorable system, TimelineId timeline, String followed) {
+        return Flux.fromIterable(system.rivalSegmentsOn(timeline))
+                .transform(inTurn(
+                        rival -> source.objects()
+                                .facts(rival.objectName())
+                                .filter(facts -> !facts.text(StoredHistory.OF_RIVAL)
+                                        .orElse(followed)
+                                        .equals(followed))
+                                .map(other -> rival)
+                                .onErrorComplete(Unreadable::isAboutOneObject),
+                        1))
+                .collect(Collectors.toSet())
+                .doOnNext(system::leaveOutRivals)
+                .then();
+    }
+
+    /**
+     * Throws {@link BranchUndecided} if a timeline on the path has two history files and the user has not chosen one.
+     *
+     * @param first the backup's timeline. Recovery reads no WAL of those before it
+     */
+    public synchronized void requireDecided(TimelinePath path, TimelineId first) {
         for (Map.Entry<TimelineId, List<StoredContent>> entry : undecided.entrySet()) {
-            if (path.leg(entry.getKey()).isPresent()) {
+            if (path.leg(entry.getKey()).isPresent() && entry.getKey().compareTo(first) >= 0) {
                 throw new BranchUndecided(new RefusedForSafety(
                         "timeline " + entry.getKey().number()
                                 + " on the way to the target was begun twice, as repository \"" + source.name()

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -109,6 +110,19 @@ public final class Restorable {
 
     public List<CatalogName> rivalsOf(WalSegmentName segment) {
         return rivalSegments.getOrDefault(segment, List.of());
+    }
+
+    /** Synchronized, as is the next method, because the histories of several timelines are read at the same time. */
+    synchronized List<CatalogName> rivalSegmentsOn(TimelineId timeline) {
+        return rivalSegments.entrySet().stream()
+                .filter(one -> one.getKey().timeline().equals(timeline))
+                .flatMap(one -> one.getValue().stream())
+                .toList();
+    }
+
+    synchronized void leaveOutRivals(Set<CatalogName> others) {
+        rivalSegments.values().forEach(names -> names.removeAll(others));
+        rivalSegments.values().removeIf(List::isEmpty);
     }
 
     List<CatalogName> rivalsOf(TimelineId history) {

@@ -229,6 +229,19 @@ final class TargetChoiceTest {
                 .isEqualTo(A);
     }
 
+    /** Staging once had a timeline 2 of its own. Its refreshed copy comes from production's timeline 2. */
+    @Test
+    void backupOnAnotherTimelineWithTheNumberOfAnAncestor_isNotUsed() {
+        Wal wal = line().has(2, 5, 9)
+                .history(2, "2026-11-27T12:00:00Z", AT_FIVE)
+                .has(102, 7, 9)
+                .history(102, "2026-11-28T12:00:00Z", "1\t0/4000100\tx\n\n2\t0/7000100\tx\n");
+
+        assertThatThrownBy(() -> choose(wal, List.of(ON_TWO), new RecoveryTarget.Latest(), new TimelineId(102), null))
+                .isInstanceOf(RefusedForSafety.class)
+                .hasMessageContaining("no backup can reach");
+    }
+
     @Test
     void timelineThatIsNotKnown_isMissing() {
         assertThatThrownBy(() -> choose(line(), List.of(A), new RecoveryTarget.Latest(), new TimelineId(7), null))
