@@ -67,6 +67,18 @@ final class FixedHistoriesTest {
     }
 
     @Test
+    void staging_isRefreshed_withATablespaceAndALinkedWal_alsoAfterAPromotion() throws Exception {
+        boolean encrypted = System.getProperty("tidemark.pg_tde") != null;
+        histories.run(
+                3, new Layout(Layout.Wal.LINKED, true, false, List.of("first"), false, true, 2, encrypted), history -> {
+                    Writes.tablespace(history);
+                    Backups.online(history);
+                    Accidents.promote(history);
+                    Refreshes.twice(history);
+                });
+    }
+
+    @Test
     void promotedWhileArchivingFails_thenCrashed_hasEveryCommit_andArchivesThem() throws Exception {
         histories.run(1, layout(Layout.Wal.PLAIN), history -> {
             history.production().outage(Production.Outage.ARCHIVING);

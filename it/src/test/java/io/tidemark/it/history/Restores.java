@@ -108,7 +108,7 @@ final class Restores {
                 this::elsewhere);
     }
 
-    private String elsewhere(String tablespace) {
+    String elsewhere(String tablespace) {
         return production.cluster().directory().resolve(tablespace) + "-" + production.newName("mapped");
     }
 
@@ -239,7 +239,7 @@ final class Restores {
      * @param place returns where a tablespace shall go
      * @return whether it has ended with 0
      */
-    private boolean restored(List<String> options, Target target, List<Path> directories, UnaryOperator<String> place)
+    boolean restored(List<String> options, Target target, List<Path> directories, UnaryOperator<String> place)
             throws IOException {
         boolean isCopy = !options.contains("--in-place") && !options.contains("--delta");
         if (isCopy) {
@@ -336,7 +336,7 @@ final class Restores {
      * @param usable the databases that came back with their data; null for all
      * @return the commit that the server has as its last one
      */
-    private Commit verified(PostgresServer server, Target target, Set<String> usable) throws SQLException {
+    Commit verified(PostgresServer server, Target target, Set<String> usable) throws SQLException {
         server.start();
         try (Connection session = server.connect()) {
             Cluster.awaitPromotion(session);

@@ -42,6 +42,7 @@ enum Step {
 
     RESTORE_EARLIER_SYSTEM(3, history -> !history.endedEras().isEmpty(), Upgrades::restoreEarlierSystem),
     RESTORE_COPY(5, history -> true, history -> new Restores(history).copy()),
+    REFRESH_STAGING(1, History::isHealthy, Refreshes::twice),
     REHEARSE(2, history -> true, RehearsalStep::run),
     RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
     LOSE_DATA_DISK(3, Restores::mayLoseDataDisk, history -> new Restores(history).afterLostDataDisk());
@@ -74,7 +75,7 @@ enum Step {
     int length() {
         return switch (this) {
             case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
-            case WEEKS_PASS -> 3;
+            case WEEKS_PASS, REFRESH_STAGING -> 3;
             default -> 1;
         };
     }

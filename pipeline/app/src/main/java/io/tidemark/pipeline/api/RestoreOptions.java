@@ -130,7 +130,7 @@ public final class RestoreOptions {
     RestoreOrder order(ServerPrograms programs) {
         try {
             return new RestoreOrder(
-                    request.get(), sources, null, "", List.of(), programs, null, /* takesOver= */ false);
+                    request.get(), sources, null, "", List.of(), programs, null, /* takesOver= */ false, null);
         } catch (IllegalArgumentException wrong) {
             throw new UsageError("RestoreOptions: " + wrong.getMessage(), wrong);
         }

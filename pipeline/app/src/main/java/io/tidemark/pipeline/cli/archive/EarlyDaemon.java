@@ -38,7 +38,9 @@ public final class EarlyDaemon {
 
     private static boolean startAndAsk(CommandContext context, RestorePlan plan) {
         DaemonRules rules = context.configuration().daemon();
-        if (rules.start() == DaemonRules.Start.NEVER || plan.draft().wal().through() == null) {
+        if (rules.start() == DaemonRules.Start.NEVER
+                || plan.draft().wal().through() == null
+                || plan.request().destination().becomes() != null) {
             return false;
         }
         String command = plan.settings().stream()

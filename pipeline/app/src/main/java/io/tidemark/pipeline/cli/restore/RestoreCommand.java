@@ -13,6 +13,7 @@ import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ProgressLine;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.operation.restore.GuardedRestore;
 import io.tidemark.pipeline.engine.operation.restore.ParentDirectories;
 import io.tidemark.pipeline.engine.operation.restore.RestoreOrder;
@@ -222,8 +223,10 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
     private RestoreOrder order(CommandContext context) {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
-        RestoreRequest request = asked.request(
-                context.workingDirectory(), times, context.cluster().dataDirectory());
+        ClusterSettings replaced = asked.become == null
+                ? context.cluster()
+                : context.configuration().cluster(asked.become);
+        RestoreRequest request = asked.request(context.workingDirectory(), times, replaced.dataDirectory());
         request = request.typedAs(typed(request));
         ServerStart start = starting.of(context, request, startCommand());
         RootExpectation expected = root == null ? null : expectation(root);
@@ -234,6 +237,11 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                 request.destination().standby() != null && asOf.isGiven(),
                 "--repository-as-of",
                 "a standby needs the WAL that comes later, and must archive once it is promoted");
+        if (asked.become != null && asOf.isGiven()) {
+            throw new UsageError(
+                    "--become cannot be used with --repository-as-of: it must see which timelines are taken today",
+                    "restore a copy with --to DIR");
+        }
         return new RestoreOrder(
                 request,
                 sources,
@@ -242,7 +250,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                 creation.keysOf(request),
                 starting.programs(context),
                 start,
-                takeOver);
+                takeOver,
+                asked.become);
     }
 
     private RestoreOrder.Saved saved() {

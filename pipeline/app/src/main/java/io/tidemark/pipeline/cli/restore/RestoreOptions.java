@@ -29,7 +29,7 @@ final class RestoreOptions {
                     "The backup and the WAL",
                     "backup repository timeline system-identifier branch repository-as-of database"),
             new GroupedOptions.Group(
-                    "The restored server", "same-cluster with-config config-dir tablespace-map pg-bin port log"),
+                    "The restored server", "same-cluster become with-config config-dir tablespace-map pg-bin port log"),
             new GroupedOptions.Group(
                     "Over an old cluster", "delta wal-from without-old-wal assume-stopped empty-other-databases"),
             new GroupedOptions.Group("A standby", "standby primary slot"),
@@ -74,6 +74,14 @@ final class RestoreOptions {
             description =
                     "The restored cluster replaces the original one, so archiving stays on. Without this option it is a copy, with archiving off.")
     boolean sameCluster;
+
+    @Option(
+            names = "--become",
+            paramLabel = "CLUSTER",
+            description =
+                    "Refresh another configured cluster, such as staging: the copy replaces its data directory, and archives into its repositories on a free timeline.")
+    @Nullable
+    String become;
 
     @Option(
             names = "--database",
@@ -197,6 +205,19 @@ final class RestoreOptions {
     }
 
     private Path directory(Path workingDirectory, @Nullable Path configured) {
+        if (become != null) {
+            if (to != null || inPlace || delta || sameCluster || standby.standby) {
+                throw new UsageError(
+                        "--become restores a copy into the data-directory of cluster " + become,
+                        "leave out --to, --in-place, --delta, --same-cluster, --standby and --take-over");
+            }
+            if (configured == null) {
+                throw new UsageError(
+                        "--become: cluster " + become + " has no data directory in the configuration",
+                        "set cluster." + become + ".data-directory");
+            }
+            return configured;
+        }
         if (to != null) {
             return OptionText.path("--to", workingDirectory, to);
         }
@@ -217,7 +238,7 @@ final class RestoreOptions {
                     "--in-place renames the directory that is there, and --delta writes over it",
                     "give one of them; --delta --same-cluster needs no room for two copies");
         }
-        if (inPlace) {
+        if (inPlace || become != null) {
             return Destination.Onto.RENAMED_CLUSTER;
         }
         return delta ? Destination.Onto.STOPPED_CLUSTER : Destination.Onto.NOTHING;

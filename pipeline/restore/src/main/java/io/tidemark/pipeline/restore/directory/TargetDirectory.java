@@ -89,7 +89,7 @@ public final class TargetDirectory {
         return switch (onto) {
             case NOTHING -> "without --delta and --in-place";
             case STOPPED_CLUSTER -> "with --delta";
-            case RENAMED_CLUSTER -> "with --in-place";
+            case RENAMED_CLUSTER -> "with --in-place or --become";
         };
     }
 
@@ -127,16 +127,18 @@ public final class TargetDirectory {
     /**
      * Decides the same if the directory may hold the cluster itself, which will be renamed ({@code --in-place}). A server may
      * still run there while the plan is made.
+     *
+     * @param system that the directory must hold; null for any
      */
     public static DirectoryState startInPlace(
-            Path directory, RestoreMarker ours, @Nullable RestoreMarker before, SystemIdentifier system) {
+            Path directory, RestoreMarker ours, @Nullable RestoreMarker before, @Nullable SystemIdentifier system) {
         if (!Files.isDirectory(directory)
                 || RenamedCluster.firstEntry(directory).isEmpty()
                 || !RenamedCluster.isClusterIn(directory)) {
             return startIn(directory, ours, before);
         }
         requireOwner(directory, directory);
-        if (Files.exists(directory.resolve(PgControl.PATH), LinkOption.NOFOLLOW_LINKS)) {
+        if (system != null && Files.exists(directory.resolve(PgControl.PATH), LinkOption.NOFOLLOW_LINKS)) {
             requireSystem(directory, system);
         }
         RenamedCluster.requireRenamable(directory);

@@ -90,7 +90,10 @@ public final class WalSurvey {
 
     /** Fails with {@link RefusedForSafety} if the old cluster and the repository have different WAL under one name. */
     public UnarchivedWal run() {
-        if (destination.onto() == Destination.Onto.NOTHING && destination.old().walFrom() == null) {
+        // The WAL of another cluster says nothing about this repository.
+        if (destination.becomes() != null
+                || (destination.onto() == Destination.Onto.NOTHING
+                        && destination.old().walFrom() == null)) {
             return found;
         }
         CaptureReader captures = new CaptureReader(repository.objects(), stored.system());

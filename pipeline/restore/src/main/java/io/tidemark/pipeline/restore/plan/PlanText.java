@@ -9,6 +9,7 @@ import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import java.time.Instant;
@@ -37,7 +38,9 @@ public final class PlanText {
             lines.add("last commit " + lastCommit(draft, here));
         }
         lines.addAll(directories(plan));
-        if (plan.request().destination().lineage() == Destination.Lineage.COPY) {
+        lines.addAll(becomes(plan));
+        if (plan.request().destination().becomes() == null
+                && plan.request().destination().lineage() == Destination.Lineage.COPY) {
             lines.add(
                     "copy        archiving and subscriptions are off; read docs/recover/copies.md before you change them");
         }
@@ -45,6 +48,15 @@ public final class PlanText {
                 .filter(note -> !note.isRoutine())
                 .forEach(note -> lines.add("note        " + note.text()));
         return lines;
+    }
+
+    private static List<String> becomes(RestorePlan plan) {
+        OtherCluster other = plan.request().destination().becomes();
+        return other == null
+                ? List.of()
+                : List.of("becomes     cluster " + other.name() + ", on timeline "
+                        + other.timeline().number()
+                        + ": it archives into that cluster's repositories; subscriptions are off");
     }
 
     /** Returns the whole plan. */
@@ -71,6 +83,7 @@ public final class PlanText {
         lines.add("reaches     " + draft.end() + lastSegment(plan));
         lines.add("last commit " + lastCommit(draft, here) + archived(draft, here));
         lines.addAll(directories(plan));
+        lines.addAll(becomes(plan));
         if (plan.places().at(RestoredPaths.WAL).isEmpty()) {
             lines.add("            pg_wal is in it; --tablespace-map pg_wal=DIR puts it on a disk of its own");
         }

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
+import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -377,7 +378,13 @@ final class ServerPlan {
                 CopyConfiguration.of(draft.backup().libraries(), contents.knownConfiguration(), settings, root);
         settings = own.over(settings);
         notes.addAll(Note.about(own.settings(), own.notes()));
-        notes.add(ROUTINE.of(own.adoptionNote()));
+        OtherCluster other = request.destination().becomes();
+        if (other == null) {
+            notes.add(ROUTINE.of(own.adoptionNote()));
+        } else {
+            settings = RecoverySettings.becoming(settings, draft.path().timeline(), other);
+            notes.addAll(Note.about(other.settings(), List.of(other.needsBackup())));
+        }
         if (contents.configuration() == null) {
             notes.add(SERVER.of(
                     "the configuration in the backup cannot be read at the moment: whether it loads job runners, or logs to an"

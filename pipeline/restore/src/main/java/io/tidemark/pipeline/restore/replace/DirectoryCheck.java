@@ -45,7 +45,10 @@ public record DirectoryCheck(
                         root, ours, before, backup.cluster().systemIdentifier(), destination.old());
             case RENAMED_CLUSTER ->
                 TargetDirectory.startInPlace(
-                        root, ours, before, backup.cluster().systemIdentifier());
+                        root,
+                        ours,
+                        before,
+                        destination.becomes() == null ? backup.cluster().systemIdentifier() : null);
         };
     }
 
@@ -53,7 +56,10 @@ public record DirectoryCheck(
     public void outside(Path root, LinkedDirectory place) {
         try {
             if (destination.onto() == Destination.Onto.RENAMED_CLUSTER && isUsedByOld(root, place)) {
-                requireOnlyThisCluster(place);
+                // Another cluster may be of any system and version.
+                if (destination.becomes() == null) {
+                    requireOnlyThisCluster(place);
+                }
             } else if (destination.onto() == Destination.Onto.STOPPED_CLUSTER && isUsedBy(root, place)) {
                 requireNamed(place);
             } else if (hasSurvived(root, place)) {
@@ -76,6 +82,7 @@ public record DirectoryCheck(
         }
         return "give it a location: --tablespace-map " + place.origin() + "=DIR"
                 + (destination.onto() == Destination.Onto.NOTHING
+                                || destination.becomes() != null
                                 || (RenamedCluster.isClusterIn(root) && !isUsedByOld(root, place))
                         ? ""
                         : "; DIR may be this directory if its files are the old cluster's");
@@ -87,6 +94,7 @@ public record DirectoryCheck(
      */
     boolean hasSurvived(Path root, LinkedDirectory place) {
         return destination.onto() != Destination.Onto.NOTHING
+                && destination.becomes() == null
                 && !RenamedCluster.isClusterIn(root)
                 && !WalSource.isUnfinishedDelta(root)
                 && !isUsedByOld(root, place)
@@ -111,7 +119,9 @@ public record DirectoryCheck(
      * @param leftOut the names of these databases
      */
     public void requireNotProduction(Path root, Collection<String> leftOut) throws IOException {
-        if (leftOut.isEmpty() || destination.old().allows(OldCluster.Consent.EMPTY_OTHER_DATABASES)) {
+        if (leftOut.isEmpty()
+                || destination.becomes() != null
+                || destination.old().allows(OldCluster.Consent.EMPTY_OTHER_DATABASES)) {
             return;
         }
         if (destination.lineage() == Destination.Lineage.SAME_CLUSTER

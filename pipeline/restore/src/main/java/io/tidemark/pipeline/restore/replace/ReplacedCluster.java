@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.replace;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.restore.directory.EarlierCopies;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.Moves;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
@@ -100,7 +101,9 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
         requireNoOtherServer(destination, places);
         wal.requireUnchanged();
         Moves moves = new Moves();
-        if (destination.onto() == Destination.Onto.RENAMED_CLUSTER) {
+        if (destination.becomes() != null) {
+            remarks.addAll(EarlierCopies.setAside(places.root(), now, moves));
+        } else if (destination.onto() == Destination.Onto.RENAMED_CLUSTER) {
             remarks.addAll(RenamedCluster.renameOld(places.root(), now, moves));
         }
         remarks.addAll(RenamedCluster.setAside(survivors, now, moves));
@@ -118,13 +121,17 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                     "the directory holds a cluster: files that the backup does not have are removed, and only pages that differ are"
                             + " written");
         } else if (destination.onto() == Destination.Onto.RENAMED_CLUSTER && RenamedCluster.isClusterIn(root)) {
-            notes.add("the existing cluster is renamed to '" + root + ".old-TIME' and otherwise left as it is");
+            notes.add("the existing cluster is renamed to '" + root + ".old-TIME' and "
+                    + (destination.becomes() == null
+                            ? "otherwise left as it is"
+                            : "removed by the next restore with --become"));
             ServerSigns signs = ServerSigns.in(root);
             if (signs.verdict() != ServerSigns.Verdict.STOPPED) {
                 notes.add(signs.why() + ": it must be stopped before the restore, not before --dry-run");
             }
         } else if (destination.onto() != Destination.Onto.NOTHING
                 && destination.standby() == null
+                && destination.becomes() == null
                 && wal.all().seen().isEmpty()
                 && wal.files().isEmpty()) {
             notes.add(

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param old what the user has said about the cluster that the restore replaces
  * @param standby null unless the server stays in recovery
  * @param keys how the keys of pg_tde are used; has no effect on clusters without pg_tde
+ * @param becomes null unless the copy becomes another cluster of the configuration
  */
 public record Destination(
         Path directory,
@@ -24,7 +25,8 @@ public record Destination(
         Action action,
         @Nullable Standby standby,
         KeyChoice keys,
-        ConfigChoice config) {
+        ConfigChoice config,
+        @Nullable OtherCluster becomes) {
     /** The key of {@code pg_wal} in {@link #locations}. A base backup does not say whether {@code pg_wal} lay elsewhere on the origin. */
     public static final Path WAL = Path.of("pg_wal");
 
@@ -67,7 +69,7 @@ public record Destination(
 
     /** Whether the restored server takes the place of the origin. */
     public enum Lineage {
-        /** A copy beside the origin. It does not archive. */
+        /** A copy beside the origin. It does not archive, unless it becomes an {@link OtherCluster}. */
         COPY,
         /** The restored server takes the origin's place, and archives as the origin did. */
         SAME_CLUSTER
@@ -87,6 +89,25 @@ public record Destination(
             @Nullable Standby standby,
             KeyChoice keys) {
         this(directory, locations, onto, old, lineage, action, standby, keys, ConfigChoice.NOT_WANTED);
+    }
+
+    public Destination(
+            Path directory,
+            Map<Path, Path> locations,
+            Onto onto,
+            OldCluster old,
+            Lineage lineage,
+            Action action,
+            @Nullable Standby standby,
+            KeyChoice keys,
+            ConfigChoice config) {
+        this(directory, locations, onto, old, lineage, action, standby, keys, config, null);
+    }
+
+    /** Returns the same copy in the place of another cluster, which is renamed. */
+    public Destination becoming(OtherCluster other) {
+        return new Destination(
+                directory, locations, Onto.RENAMED_CLUSTER, old, Lineage.COPY, action, null, keys, config, other);
     }
 
     /** Returns the defaults of the command line: a copy in an empty directory, which is promoted at the target. */
@@ -121,11 +142,16 @@ public record Destination(
     }
 
     Destination withAction(Action other) {
-        return new Destination(directory, locations, onto, old, lineage, other, standby, keys, config);
+        return new Destination(directory, locations, onto, old, lineage, other, standby, keys, config, becomes);
     }
 
     public Destination with(ConfigChoice other) {
-        return new Destination(directory, locations, onto, old, lineage, action, standby, keys, other);
+        return new Destination(directory, locations, onto, old, lineage, action, standby, keys, other, becomes);
+    }
+
+    /** Returns whether the server needs a port of its own when it starts, because its configuration has the origin's. */
+    public boolean needsOtherPort() {
+        return lineage == Lineage.COPY && (becomes == null || !becomes.hasPort());
     }
 
     /** Returns whether this is the copy of a scratch server. */
@@ -134,13 +160,14 @@ public record Destination(
     }
 
     public Destination withKeys(KeyChoice other) {
-        return new Destination(directory, locations, onto, old, lineage, action, standby, other, config);
+        return new Destination(directory, locations, onto, old, lineage, action, standby, other, config, becomes);
     }
 
     /** Returns whether recovery may replay WAL that lies in the old cluster and not in the repository. */
     public boolean mayReplayOldClustersWal() {
         // A standby has the history of its primary, which may never have got these commits.
         return standby == null
+                && becomes == null
                 && !old.allows(OldCluster.Consent.WITHOUT_OLD_WAL)
                 && (old.walFrom() != null
                         || switch (onto) {

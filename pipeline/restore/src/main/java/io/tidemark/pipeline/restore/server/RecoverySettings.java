@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.server;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -99,6 +100,31 @@ public final class RecoverySettings {
         List<ServerSetting> all = new ArrayList<>(settings);
         all.replaceAll(one -> one.value().equals(FORGET_TARGET) ? new ServerSetting(one.name(), forget) : one);
         all.add(new ServerSetting(AutoConf.KEPT_WAL, size));
+        return all;
+    }
+
+    /**
+     * Returns the settings of a copy that becomes another cluster. It recovers from the origin's archive, and archives into its own.
+     *
+     * <p>At its promotion PostgreSQL asks for the history files after the recovered timeline, and takes the first number that is absent. It does
+     * not read them. So the shell answers with an empty file for each number before the wanted one. That command stands after the
+     * cluster's own {@code restore_command}, and is taken out when recovery ends. Source: PostgreSQL 17, {@code findNewestTimeLine} (timeline.c).
+     */
+    public static List<ServerSetting> becoming(List<ServerSetting> ofCopy, TimelineId recovered, OtherCluster cluster) {
+        String taken = "f=%f; case $f in *.history) n=$((0x${f%%.*})); test $n -gt " + recovered.number()
+                + " && test $n -lt " + cluster.timeline().number() + " && : >\"%p\" && exit;; esac; ";
+        String forget = FORGET_TARGET.replace("/d' ", "/d; /^restore_command = .f=/d' ")
+                + " && kill -HUP $(head -n 1 postmaster.pid)";
+        List<ServerSetting> all = new ArrayList<>(cluster.settings());
+        for (ServerSetting one : ofCopy) {
+            if (one.name().equals("restore_command")) {
+                all.add(new ServerSetting(one.name(), taken + one.value()));
+            } else if (one.value().equals(FORGET_TARGET)) {
+                all.add(new ServerSetting(one.name(), forget));
+            } else if (cluster.settings().stream().noneMatch(own -> own.name().equals(one.name()))) {
+                all.add(one);
+            }
+        }
         return all;
     }
 

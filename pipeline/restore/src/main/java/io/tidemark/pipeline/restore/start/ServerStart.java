@@ -126,7 +126,7 @@ public final class ServerStart {
     }
 
     private Optional<Integer> port(RestorePlan plan) {
-        boolean isCopy = plan.request().destination().lineage() == Destination.Lineage.COPY
+        boolean isCopy = plan.request().destination().needsOtherPort()
                 && command.debian(plan.directory()).isEmpty();
         return Optional.ofNullable(port).or(() -> isCopy ? Optional.of(PORT_OF_COPIES) : Optional.empty());
     }

@@ -6,7 +6,6 @@ import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.request.Destination;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,7 +35,7 @@ public record StartCommand(Path clusters) {
         }
         String start =
                 program(plan.draft().backup().cluster().postgres()) + " start -D " + ShellWord.of(data.toString());
-        boolean isCopy = plan.request().destination().lineage() == Destination.Lineage.COPY;
+        boolean isCopy = plan.request().destination().needsOtherPort();
         if (plan.configurationElsewhere().isPresent()) {
             return start + " -o "
                     + ShellWord.of((isCopy ? "-p 5433 " : "")

@@ -33,6 +33,7 @@ public final class GuardedRestore implements AutoCloseable {
     private final Site configured;
     private final Site site;
     private final RestoreOperation operation;
+    private final @Nullable Refresh refresh;
     private final List<Objection> objections = new ArrayList<>();
     private final Set<Objection> accepted = new HashSet<>();
 
@@ -51,6 +52,7 @@ public final class GuardedRestore implements AutoCloseable {
         this.order = order;
         this.caller = caller;
         this.configured = configured;
+        this.refresh = order.becomes() == null ? null : new Refresh(configured, cluster, order.becomes(), caller);
         OtherRepositories others = new OtherRepositories(configured, cluster, order, caller);
         this.site = others.search();
         others.objection().ifPresent(objections::add);
@@ -79,16 +81,13 @@ public final class GuardedRestore implements AutoCloseable {
     public Planned plan(RunMode mode) {
         Predicate<Objection.Kind> due = kind -> mode.isDryRun() ? kind.stopsADryRun() : kind != Objection.Kind.OLD_HOST;
         requireAccepted(objections, due);
+        RestoreRequest request = refresh == null ? order.request() : refresh.of(order.request(), operation);
         UndoneStatement statement = order.before();
-        TurningPoint point =
-                statement == null ? null : operation.turningPoint(order.request(), statement, caller.choice());
+        TurningPoint point = statement == null ? null : operation.turningPoint(request, statement, caller.choice());
         RestorePlan plan;
         try {
             plan = HostNeeds.noted(
-                    operation.plan(
-                            point == null
-                                    ? following(order.request())
-                                    : RestoreOperation.before(point, order.request())),
+                    operation.plan(point == null ? following(request) : RestoreOperation.before(point, request)),
                     order.programs(),
                     site.cpu());
         } catch (RefusedForSafety refused) {
@@ -104,6 +103,9 @@ public final class GuardedRestore implements AutoCloseable {
         requireAccepted(objections, due);
         if (statement != null && point != null) {
             requireNothingLater(statement, point, plan);
+        }
+        if (refresh != null) {
+            refresh.requireApart(plan);
         }
         if (order.start() != null) {
             order.start().requirePossible(plan);
@@ -126,6 +128,9 @@ public final class GuardedRestore implements AutoCloseable {
     /** @param anew gets each new plan if a repository fails and another one takes over */
     public Restore.Done run(Planned planned, Progress progress, Consumer<RestorePlan> anew) {
         confirm(planned);
+        if (refresh != null) {
+            refresh.admit(planned.plan());
+        }
         Restore.Done done = operation.run(planned.plan(), progress, anew);
         if (order.takesOver()) {
             new OldHost(done.plan()).requireStillSilent();

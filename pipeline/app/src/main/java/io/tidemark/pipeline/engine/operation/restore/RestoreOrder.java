@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param toCreate the principal keys that are created first, unless they exist
  * @param start null if the caller does not start the server
  * @param takesOver whether the server replaces a lost host
+ * @param becomes the configured cluster that the copy becomes; null for other restores
  */
 public record RestoreOrder(
         RestoreRequest request,
@@ -27,7 +28,8 @@ public record RestoreOrder(
         List<KeyChoice.Named> toCreate,
         ServerPrograms programs,
         @Nullable ServerStart start,
-        boolean takesOver) {
+        boolean takesOver,
+        @Nullable String becomes) {
     /**
      * @param repositories to ask; empty for all
      * @param root that the keysets must have; null for the configured one
