@@ -145,6 +145,7 @@ public final class RehearseCommand implements Verb {
                 result.findings().forEach(finding -> lines.add("            " + finding));
             }
         }
+        done.notes().forEach(note -> lines.add("note        " + note));
         lines.add("rehearsal   " + (done.rehearsal().passed() ? "passed" : "FAILED")
                 + (done.recorded().isEmpty()
                         ? "; nothing was recorded"

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.SessionSettings;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.start.DatabaseTrial;
 import io.tidemark.pipeline.restore.start.ServerProcess;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;
@@ -212,9 +213,26 @@ public final class ScratchServer {
         return plan.request().goal().databases();
     }
 
+    /** Runs the trial of {@code restore --start}, also in the databases that allow no connections. */
+    public DatabaseTrial.Outcome tryDatabases() {
+        DatabaseTrial.Login login = (database, steps) -> {
+            var unused = in(database, SessionMode.SQL, optionsWithLibraries(), session -> {
+                steps.accept(session);
+                return session;
+            });
+        };
+        try (ClosedDatabases unused = ClosedDatabases.open(this)) {
+            return new DatabaseTrial(plan, List.of(login), DatabaseTrial.Purpose.REHEARSAL)
+                    .run(List.of("postgres", "template1"));
+        }
+    }
+
     private String ownOptions() {
-        return SESSION + " -c session_preload_libraries= " + SessionSettings.asOptions(major())
-                + (major() >= 17 ? " -c event_triggers=off" : "");
+        return optionsWithLibraries() + " -c session_preload_libraries=";
+    }
+
+    private String optionsWithLibraries() {
+        return SESSION + " " + SessionSettings.asOptions(major()) + (major() >= 17 ? " -c event_triggers=off" : "");
     }
 
     private int major() {
@@ -256,7 +274,7 @@ public final class ScratchServer {
     }
 
     /** Returns the databases that came back with their data and accept connections. */
-    List<String> databases() {
+    public List<String> databases() {
         return List.copyOf(databasesByOid().values());
     }
 
@@ -301,7 +319,7 @@ public final class ScratchServer {
                 + literal("command -p cat >>" + ShellWord.of(place.data().relativize(file)));
     }
 
-    ScratchPlace place() {
+    public ScratchPlace place() {
         return place;
     }
 

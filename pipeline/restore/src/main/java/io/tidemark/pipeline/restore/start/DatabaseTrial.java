@@ -1,20 +1,19 @@
 package io.tidemark.pipeline.restore.start;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.within;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.postgres.ConnectionSettings;
-import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.pipeline.postgres.QueryResult.Row;
-import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,18 +23,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
  * Logs in to each database of a server that has reached its target. It reads only catalogs, and needs no privilege. A refused login
  * says nothing about a database, which is then "not checked". One use. Blocks.
  */
-final class DatabaseTrial {
-    /** A lock of a prepared transaction, or of one that is open at a pause, may hold a query up for ever. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
+public final class DatabaseTrial {
     /**
      * Errors that no other role would be spared: a missing locale has the code of an internal error or of an invalid value, a missing
      * library that of a missing file. Source: PostgreSQL 15 to 18, {@code CheckMyDatabase} (postinit.c).
@@ -68,9 +64,9 @@ final class DatabaseTrial {
             + USED_COLLATIONS + " AND collversion IS NOT NULL";
 
     private final RestorePlan plan;
-    private final ServerProcess server;
-    private final PostgresClient client;
-    private final List<Supplier<ConnectionSettings>> logins;
+    private final List<Login> logins;
+    private final Purpose purpose;
+    private final Map<String, String> settings;
     private final HostLibraries host;
 
     private final SortedSet<String> usable = new TreeSet<>();
@@ -81,18 +77,48 @@ final class DatabaseTrial {
     private final SortedSet<String> unlogged = new TreeSet<>();
     private final List<String> notes = new ArrayList<>();
 
+    /** One way into the databases of the server. */
+    public interface Login {
+        /** Runs steps in a new session. */
+        void in(String database, Consumer<PostgresConnection> steps);
+    }
+
+    /** What the server was started for. */
+    public enum Purpose {
+        /** It stays. Columns that cannot be read are a note, and so is a database that is not checked. */
+        SERVICE(Duration.ofSeconds(30)),
+        /** It must prove the backup, so both make a database unusable. The server loads the libraries of the columns. */
+        REHEARSAL(Duration.ofMinutes(10));
+
+        /** A lock of a prepared transaction, or of one that is open at a pause, may hold a query up for ever. */
+        private final Duration patience;
+
+        Purpose(Duration patience) {
+            this.patience = patience;
+        }
+    }
+
     /** @param logins are tried in this order */
-    DatabaseTrial(
-            RestorePlan plan,
-            ServerProcess server,
-            PostgresClient client,
-            List<Supplier<ConnectionSettings>> logins,
-            HostLibraries host) {
+    public DatabaseTrial(RestorePlan plan, List<Login> logins, Purpose purpose) {
         this.plan = plan;
-        this.server = server;
-        this.client = client;
         this.logins = logins;
-        this.host = host;
+        this.purpose = purpose;
+        this.settings = settingsOf(plan);
+        this.host = HostLibraries.of(
+                new ServerPrograms(null, plan.directory(), "").ofOrigin().orElse(null),
+                setting("dynamic_library_path"));
+    }
+
+    private static Map<String, String> settingsOf(RestorePlan plan) {
+        try {
+            return ServerConfiguration.ofLastStart(plan.directory());
+        } catch (IOException unreadable) {
+            return Map.of();
+        }
+    }
+
+    private String setting(String name) {
+        return settings.getOrDefault(name, "");
     }
 
     /**
@@ -100,11 +126,11 @@ final class DatabaseTrial {
      *
      * @param unusable the reason for each such database
      */
-    record Outcome(List<String> usable, Map<String, String> unusable, List<String> notes) {}
+    public record Outcome(List<String> usable, Map<String, String> unusable, List<String> notes) {}
 
     /** @param first databases in which the list of all may be read */
-    Outcome run(List<String> first) {
-        String synchronous = server.setting("synchronous_standby_names");
+    public Outcome run(List<String> first) {
+        String synchronous = setting("synchronous_standby_names");
         if (!synchronous.isBlank() && plan.request().destination().standby() == null) {
             notes.add(
                     "all commits wait until a standby or Tidemark's receiver connects, because synchronous_standby_names is '"
@@ -144,7 +170,9 @@ final class DatabaseTrial {
     private void readCluster(PostgresConnection session) {
         for (Row row : rows(session, DATABASES)) {
             if (!plan.databases().leftOut().containsKey(Long.parseLong(text(row, 0)))) {
-                allowsLogin.put(text(row, 1), text(row, 2).equals("t"));
+                allowsLogin.put(
+                        ServerEncoding.guess(requireNonNull(row.bytes("datname"))),
+                        text(row, 2).equals("t"));
             }
         }
         List<String> prepared = texts(session, PREPARED);
@@ -156,7 +184,13 @@ final class DatabaseTrial {
 
     private void examine(String database, PostgresConnection session) {
         unlogged.addAll(texts(session, UNLOGGED));
-        judgeLibraries(database, texts(session, LIBRARIES));
+        ColumnLibraries columns = new ColumnLibraries(session);
+        judgeLibraries(database, texts(session, LIBRARIES), columns);
+        if (purpose == Purpose.REHEARSAL) {
+            columns.notLoaded().forEach(why -> addUnusable(database, why));
+        } else {
+            columns.missing(host::lacks).forEach(why -> notes.add("database " + database + ": " + why));
+        }
         for (Row row : rows(session, VERSIONS)) {
             if (row.text(2) != null && !text(row, 1).equals(row.text(2))) {
                 notes.add("in database " + database + ", " + text(row, 0) + " has changed from version " + text(row, 1)
@@ -174,25 +208,29 @@ final class DatabaseTrial {
     }
 
     /** @param used the libraries of the database's functions */
-    private void judgeLibraries(String database, List<String> used) {
+    private void judgeLibraries(String database, List<String> used, ColumnLibraries columns) {
         List<String> preloaded = HostNeeds.ofOrigin(plan);
         List<String> missing = used.stream().filter(host::lacks).toList();
         if (!missing.isEmpty()) {
             String lack = "its functions need " + LostState.named(missing) + ", which this host lacks";
             // A preloaded library takes part in ordinary statements. Without another one, only its own functions fail.
             if (missing.stream().anyMatch(library -> isAmong(library, preloaded))) {
-                unusable.put(database, lack);
-            } else {
+                addUnusable(database, lack);
+            } else if (!missing.stream().allMatch(columns::has)) {
                 notes.add("database " + database + ": " + lack);
             }
         }
-        List<String> loaded = new PreloadedLibraries(server.setting("shared_preload_libraries")).all();
+        List<String> loaded = new PreloadedLibraries(setting("shared_preload_libraries")).all();
         used.stream()
                 .filter(library ->
                         !missing.contains(library) && isAmong(library, preloaded) && !isAmong(library, loaded))
                 .forEach(library -> notPreloaded
                         .computeIfAbsent(PreloadedLibraries.plainName(library), any -> new TreeSet<>())
                         .add(database));
+    }
+
+    private void addUnusable(String database, String why) {
+        unusable.merge(database, why, (first, next) -> first + "; " + next);
     }
 
     /** Some libraries only load the real one, whose name has a version: timescaledb and timescaledb-2.17.2. */
@@ -206,50 +244,38 @@ final class DatabaseTrial {
     /** Runs the steps with the first login that is accepted. Records why if that fails. */
     private boolean succeeds(String database, Consumer<PostgresConnection> steps) {
         Optional<String> refusal = within(
-                PATIENCE,
+                purpose.patience,
                 () -> refusal(database, steps),
-                () -> Optional.of("no answer within " + PATIENCE.toSeconds() + " s"));
-        refusal.filter(why -> !unusable.containsKey(database)).ifPresent(why -> notChecked.put(database, why));
+                () -> Optional.of("no answer within " + purpose.patience.toSeconds() + " s"));
+        refusal.filter(why -> !unusable.containsKey(database))
+                .ifPresent(why -> (purpose == Purpose.REHEARSAL ? unusable : notChecked).put(database, why));
         return refusal.isEmpty();
     }
 
     private Optional<String> refusal(String database, Consumer<PostgresConnection> steps) {
         List<String> refusals = new ArrayList<>();
-        for (Supplier<ConnectionSettings> login : logins) {
-            boolean isLoggedIn = false;
+        for (Login login : logins) {
+            AtomicBoolean isLoggedIn = new AtomicBoolean();
             try {
-                PostgresConnection session = await(client.connect(login.get().withDatabase(database), SessionMode.SQL));
-                isLoggedIn = true;
-                use(session, steps);
+                login.in(database, session -> {
+                    isLoggedIn.set(true);
+                    steps.accept(session);
+                });
                 return Optional.empty();
             } catch (TidemarkException failure) {
                 String why = String.valueOf(failure.getMessage());
                 refusals.add(why);
                 if (failure instanceof PostgresFailed error
                         && OF_THE_DATABASE.matcher(error.sqlState().orElse("")).matches()) {
-                    unusable.put(database, why);
+                    addUnusable(database, why);
                     break;
                 }
-                if (isLoggedIn) {
+                if (isLoggedIn.get()) {
                     return Optional.of(why);
                 }
             }
         }
         return refusals.stream().findFirst();
-    }
-
-    private void use(PostgresConnection session, Consumer<PostgresConnection> steps) {
-        try {
-            // If the server listens on other addresses only, another one may have its port on the loopback address.
-            if (!server.hasStarted(
-                    Long.parseLong(texts(session, "SELECT pg_backend_pid()").get(0)))) {
-                throw new PostgresFailed(
-                        "another server answers at " + session.server().where());
-            }
-            steps.accept(session);
-        } finally {
-            awaitCleanUp(Duration.ofSeconds(5), session.close());
-        }
     }
 
     private static List<Row> rows(PostgresConnection session, String sql) {

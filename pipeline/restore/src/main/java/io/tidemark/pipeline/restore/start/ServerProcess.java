@@ -10,7 +10,6 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.OwnSession;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
-import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -126,15 +125,6 @@ public final class ServerProcess {
         return PostmasterPid.ifReadable(data)
                 .map(PostmasterPid::socketDirectory)
                 .orElse("");
-    }
-
-    /** Returns a setting from the server's files or its command line; empty if it is not set, or not known. */
-    String setting(String name) {
-        try {
-            return ServerConfiguration.ofLastStart(data).getOrDefault(name, "");
-        } catch (IOException unreadable) {
-            return "";
-        }
     }
 
     /** Returns the segment that the title of the startup process names; empty if {@code update_process_title} is off. */

@@ -38,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -225,19 +224,34 @@ public final class ServerStart {
 
     private static DatabaseTrial.Outcome tryDatabases(RestorePlan plan, ServerProcess server, Access access) {
         // pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all.
-        List<Supplier<ConnectionSettings>> logins = Stream.of(access.connection(), "")
+        List<DatabaseTrial.Login> logins = Stream.of(access.connection(), "")
                 .distinct()
-                .<Supplier<ConnectionSettings>>map(connection ->
-                        () -> login(server, new Access(access.client(), connection, access.environment())))
+                .map(connection -> loginOfTrial(server, new Access(access.client(), connection, access.environment())))
                 .toList();
-        HostLibraries libraries = HostLibraries.of(
-                new ServerPrograms(null, plan.directory(), "").ofOrigin().orElse(null),
-                server.setting("dynamic_library_path"));
         List<String> first = Stream.concat(databaseOf(access).stream(), Stream.of("postgres", "template1"))
                 .filter(database -> !plan.databases().leftOut().containsValue(database))
                 .distinct()
                 .toList();
-        return new DatabaseTrial(plan, server, access.client(), logins, libraries).run(first);
+        return new DatabaseTrial(plan, logins, DatabaseTrial.Purpose.SERVICE).run(first);
+    }
+
+    private static DatabaseTrial.Login loginOfTrial(ServerProcess server, Access access) {
+        return (database, steps) -> {
+            PostgresConnection session =
+                    await(access.client().connect(login(server, access).withDatabase(database), SessionMode.SQL));
+            try {
+                String process =
+                        await(session.query("SELECT pg_backend_pid()")).single().text(0);
+                // If the server listens on other addresses only, another one may have its port on the loopback address.
+                if (!server.hasStarted(Long.parseLong(requireNonNull(process)))) {
+                    throw new PostgresFailed(
+                            "another server answers at " + session.server().where());
+                }
+                steps.accept(session);
+            } finally {
+                awaitCleanUp(Duration.ofSeconds(5), session.close());
+            }
+        };
     }
 
     private static Optional<String> databaseOf(Access access) {

@@ -25,6 +25,8 @@ import io.tidemark.pipeline.restore.scratch.CheckResult;
 import io.tidemark.pipeline.restore.scratch.ScratchPlace;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.scratch.SqlCheck;
+import io.tidemark.pipeline.restore.start.DatabaseTrial;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +50,7 @@ public final class RehearseOperation {
     private final RehearsalRules rules;
     private final Audience audience;
     private final List<CheckResult> results = new ArrayList<>();
+    private List<String> notes = List.of();
     private @Nullable RestorePlan plan;
     private Rehearsal.@Nullable Measured measured;
     private @Nullable Path program;
@@ -79,6 +82,7 @@ public final class RehearseOperation {
 
     /**
      * @param repository the one that was restored from; null if there was no plan
+     * @param notes what the trial of the databases has found that is no failure
      * @param recorded the repositories that have the record now
      * @param failure null if the rehearsal has passed
      */
@@ -86,6 +90,7 @@ public final class RehearseOperation {
             @Json.Inline Rehearsal rehearsal,
             @Nullable String repository,
             List<CheckResult> results,
+            List<String> notes,
             List<String> recorded,
             @Json.IfPresent @Nullable KeptCopy kept,
             @Json.Hidden @Nullable RuntimeException failure) {}
@@ -130,6 +135,7 @@ public final class RehearseOperation {
                     rehearsal,
                     plan == null ? null : plan.source().name(),
                     List.copyOf(results),
+                    notes,
                     recorded,
                     afterwards == Afterwards.KEEP ? keep(copy.place()) : null,
                     failure);
@@ -177,6 +183,7 @@ public final class RehearseOperation {
         measured = measured(running, started);
         ScratchServer opened = copy.logIn(running);
         server = opened;
+        tryDatabases(opened);
         results.addAll(audience.during(
                 "amcheck",
                 progress -> new Amcheck(
@@ -200,6 +207,14 @@ public final class RehearseOperation {
                         + " checks failed; the first is " + failed.get(0).name() + " in database "
                         + failed.get(0).database() + finding,
                 "`tidemark rehearse --keep` leaves the copy running, to look at it"));
+    }
+
+    private void tryDatabases(ScratchServer opened) {
+        DatabaseTrial.Outcome tried = opened.tryDatabases();
+        notes = tried.notes().stream().map(ServerEncoding::shown).toList();
+        tried.unusable()
+                .forEach((database, why) -> results.add(
+                        new CheckResult("trial", database, /* passed= */ false, List.of(ServerEncoding.shown(why)))));
     }
 
     /** The end of the archived WAL must always be within reach. Any other target may simply not exist. */
