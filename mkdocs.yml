@@ -82,6 +82,7 @@ nav:
       - Restore: recover/restore.md
       - Rehearse: recover/rehearse.md
       - Extract a table: recover/extract.md
+      - Extract a database: recover/database.md
       - recover/undo.md
       - Copies and standbys: recover/copies.md
       - Restore with pg_tde: recover/pg_tde-restores.md

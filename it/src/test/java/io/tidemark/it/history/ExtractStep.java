@@ -4,17 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.it.child.PostgresClients;
+import io.tidemark.it.cluster.Cluster;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Takes one table out of the small restore, and out of the whole database. Both must have the same rows, and these must be the ledger's. */
+/** Takes one table out of the small restore, and out of the whole database. Both must have the same rows, and these must be the ledger's. So must those in a dump of the database. */
 final class ExtractStep {
+    private static final int NEWEST_OF_USUAL_CLIENTS = 17;
+    private static final Pattern COPY = Pattern.compile("(?ms)^COPY public\\.(\\w+) [^\n]*\n(.*?)^\\\\\\.$");
+
     private ExtractStep() {}
 
     /**
@@ -39,7 +47,43 @@ final class ExtractStep {
         assertThat(small.result().get("wholeDatabase"))
                 .as("why the small restore did not suffice")
                 .isNull();
+        assertThat(dumped(history, options))
+                .as("the tables in the dump of the database")
+                .isEqualTo(target.expected().get(0).contents().tables());
         history.note("extracted " + table + " without " + (whole.bytes() - small.bytes()) + " bytes");
+    }
+
+    /** Lets pg_restore print the rows, because a load would change the history. */
+    private static Map<String, Map<Integer, String>> dumped(History history, List<String> options) throws IOException {
+        Cluster cluster = history.production().cluster();
+        Path clients = cluster.major() > NEWEST_OF_USUAL_CLIENTS && !cluster.isEncrypted()
+                ? PostgresClients.installation(cluster.major()).resolve("bin")
+                : cluster.clients();
+        Path directory = cluster.newDirectory(history.production().newName("dump"));
+        Path file = directory.resolve("postgres.dump");
+        List<String> words = History.words(
+                List.of("extract", "--database=postgres", "--allow-plaintext-file", "--json"),
+                "--out=" + file,
+                "--pg-dump=" + clients.resolve("pg_dump"));
+        words.addAll(options);
+        history.must(words);
+        Programs.Outcome script = cluster.programs()
+                .run(
+                        List.of(clients.resolve("pg_restore").toString(), "--data-only", "--file=-", file.toString()),
+                        directory,
+                        Duration.ofMinutes(2));
+        assertThat(script.exit()).as(script.errors()).isZero();
+        Files.delete(file);
+        Map<String, Map<Integer, String>> tables = new TreeMap<>();
+        COPY.matcher(script.output())
+                .results()
+                .forEach(copy -> tables.put(
+                        copy.group(1),
+                        copy.group(2)
+                                .lines()
+                                .map(line -> line.split("\t", 2))
+                                .collect(Collectors.toMap(row -> Integer.valueOf(row[0]), row -> row[1]))));
+        return tables;
     }
 
     private record Extracted(JsonObject result, Map<Integer, String> rows) {

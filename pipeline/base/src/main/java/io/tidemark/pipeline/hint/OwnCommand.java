@@ -56,9 +56,14 @@ public record OwnCommand(List<String> words) {
         return new OwnCommand(kept);
     }
 
+    /** Returns whether somebody has typed it, and it has no password. */
+    public boolean canBeShown() {
+        return !words.isEmpty() && words.stream().noneMatch(PASSWORD.asPredicate());
+    }
+
     /** Returns the end of a hint: the whole command with these options, or only the options if the command cannot be shown. */
     public String offer(List<Option> options) {
-        if (words.isEmpty() || words.stream().anyMatch(PASSWORD.asPredicate())) {
+        if (!canBeShown()) {
             return "add "
                     + options.stream().flatMap(Option::words).map(ShellWord::of).collect(Collectors.joining(" "));
         }

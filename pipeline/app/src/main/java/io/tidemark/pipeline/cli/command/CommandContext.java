@@ -66,6 +66,11 @@ public final class CommandContext {
         return new CommandContext(caller, other);
     }
 
+    /** Returns a context for the same command with another console. */
+    public CommandContext with(Console other) {
+        return new CommandContext(new Caller(options(), other, workingDirectory(), caller.installation()), site);
+    }
+
     /** Returns a context for another command that this one runs. The caller closes its site. */
     public CommandContext with(GlobalOptions options, Console other) {
         return new CommandContext(

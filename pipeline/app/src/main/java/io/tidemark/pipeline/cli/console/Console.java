@@ -124,6 +124,11 @@ public final class Console {
         return new Console(plainOut, outSink, plainErr, errSink, verbosity);
     }
 
+    /** Returns a console that prints everything to standard error, for a command that writes binary data to standard output. */
+    public Console besideData() {
+        return new Console(plainErr, errSink, plainErr, errSink, verbosity, hints);
+    }
+
     /** Returns standard output for data, whose lines are never broken. */
     public Output out() {
         return out;

@@ -16,8 +16,11 @@ import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.restore.dump.DatabaseExport;
+import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.TableExport;
@@ -29,17 +32,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/** The command {@code extract}: writes tables, as they were at a target, into a file. */
+/** The command {@code extract}: writes tables or a database, as they were at a target, into a file. */
 @Command(
         name = "extract",
-        header = "Gets one table back, or undoes one transaction.",
+        header = "Gets a table or a database back, or undoes one transaction.",
         description =
-                "Gets a table back: restores its files in a scratch directory, and writes the table into a file. With --undo, it writes a script that reverses one transaction instead.",
+                "Gets a table back: restores its files in a scratch directory, and writes the table into a file. Without --table, it writes a whole database for pg_restore. With --undo, it writes a script that reverses one transaction instead.",
         footer = {
             "tidemark extract --undo --before 'delete from shop.orders' --out undo.sql",
             "tidemark extract --table shop.orders --before 'drop table shop.orders' --out orders.sql",
+            "tidemark extract --before 'drop database shop' --out shop.dump",
             "tidemark extract --table orders --before 'delete from orders' --data-only --out orders.sql",
             "tidemark extract --table crm.shop.orders --time '10 minutes ago' --format csv --out orders.csv"
         })
@@ -51,28 +57,35 @@ public final class ExtractCommand implements Verb {
                     "The table, as in SQL: shop.orders, or with its database crm.shop.orders; may be repeated. Partitions come with it. With --undo: only these tables.")
     List<String> tables = List.of();
 
-    @Option(names = "--out", paramLabel = "FILE", required = true, description = "The new file. It gets mode 0600.")
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            required = true,
+            description = "The new file. It gets mode 0600. For a whole database, - is standard output.")
     String out = "";
 
     @Option(
             names = "--database",
             paramLabel = "NAME",
             description =
-                    "The table's database. Default: the database that --before has found; without that, all are restored and searched.")
+                    "The database to write, or that of the table. Default: the database that --before has found; without that, all are searched for the table.")
     @Nullable
     String database;
 
     @Mixin
     UndoOptions undoing = new UndoOptions();
 
+    @Mixin
+    DumpOptions dumping = new DumpOptions();
+
     @Option(names = "--data-only", description = "Only the rows, for a table that still exists.")
     boolean dataOnly;
 
     @Option(
             names = "--format",
-            paramLabel = "sql|csv",
+            paramLabel = "sql|csv|custom",
             description =
-                    "A script for psql, or CSV with a header. The default is csv for a file *.csv, and otherwise sql.")
+                    "For tables, a script for psql or CSV with a header; the default is csv for a file *.csv, and otherwise sql. A whole database has pg_dump's custom format.")
     @Nullable
     String format;
 
@@ -93,6 +106,10 @@ public final class ExtractCommand implements Verb {
 
     @Mixin
     ScratchOptions asked = new ScratchOptions();
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
 
     /** What {@code --json} prints. */
     record Result(
@@ -119,39 +136,78 @@ public final class ExtractCommand implements Verb {
                     "the tables must be in one database, not in " + String.join(" and ", named),
                     "run the command for each");
         }
+        if (isForDatabase()) {
+            DatabaseExport.Output output = out.equals("-")
+                    ? new DatabaseExport.ToStream(context.console().out().verbatim(), plaintext())
+                    : new DatabaseExport.ToFile(file(context));
+            dumping.run(context, asked, new DumpOptions.Wanted(named, output, scope(), pgDump(context), typed()));
+            return ExitCode.DONE;
+        }
+        dumping.requireUnused();
         if (out.equals("-")) {
             throw new UsageError("--out must be a file: its rows are counted before anybody may load them");
         }
-        Path here = context.workingDirectory();
-        ExportFile file = new ExportFile(
-                OptionText.path("--out", here, out),
-                allowPlaintext ? ExportFile.Plaintext.ALLOWED : ExportFile.Plaintext.REFUSED);
-        CopyScope scope = wholeDatabase ? CopyScope.WHOLE_DATABASE : CopyScope.TABLES;
+        ExportFile file = file(context);
         if (undoing.isAsked()) {
             if (format() != TableExport.Format.SQL || pgDump != null) {
                 throw new UsageError(
                         "--undo writes a script of its own, so --data-only, CSV and --pg-dump have no meaning with it");
             }
-            undoing.run(context, asked, named, names, file, scope);
+            undoing.run(context, asked, named, names, file, scope());
             return ExitCode.DONE;
         }
         if (names.isEmpty()) {
             throw new UsageError(
                     "Missing required option: '--table=NAME'",
-                    "name the table, or add --undo to reverse a whole transaction");
+                    "name the table, or add --undo to reverse a whole transaction. A whole database needs --format custom");
         }
-        TableExport export = new TableExport(names, format(), file);
-        file.requireWritable();
+        extractTables(context, named, new TableExport(names, format(), file));
+        return ExitCode.DONE;
+    }
+
+    /** A file *.sql or *.csv shows that the user has forgotten --table. */
+    private boolean isForDatabase() {
+        boolean isPossible = !undoing.isAsked() && tables.isEmpty() && !dataOnly;
+        if (!"custom".equals(format)) {
+            return isPossible && format == null && !out.matches("(?is).*\\.(sql|csv)");
+        }
+        if (!isPossible) {
+            throw new UsageError(
+                    "--format custom writes a whole database, so --table, --data-only and --undo have no meaning with it");
+        }
+        return true;
+    }
+
+    private ExportFile.Plaintext plaintext() {
+        return allowPlaintext ? ExportFile.Plaintext.ALLOWED : ExportFile.Plaintext.REFUSED;
+    }
+
+    private ExportFile file(CommandContext context) {
+        return new ExportFile(OptionText.path("--out", context.workingDirectory(), out), plaintext());
+    }
+
+    private CopyScope scope() {
+        return wholeDatabase ? CopyScope.WHOLE_DATABASE : CopyScope.TABLES;
+    }
+
+    private @Nullable Path pgDump(CommandContext context) {
+        return pgDump == null ? null : OptionText.path("--pg-dump", context.workingDirectory(), pgDump);
+    }
+
+    private OwnCommand typed() {
+        return spec == null
+                ? OwnCommand.NONE
+                : new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
+    }
+
+    private void extractTables(CommandContext context, List<String> named, TableExport export) {
+        export.file().requireWritable();
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreOperation operation = asked.operation(context)) {
             ScratchOptions.Aim aim = asked.aim(context, operation, named);
             ExtractOperation.Extracted done = new ExtractOperation(
-                            context.site(), operation, rules, asked.audience(context), scope)
-                    .run(
-                            inDatabase(aim, context.console()),
-                            export,
-                            aim.point(),
-                            pgDump == null ? null : OptionText.path("--pg-dump", here, pgDump));
+                            context.site(), operation, rules, asked.audience(context), scope())
+                    .run(inDatabase(aim, context.console()), export, aim.point(), pgDump(context));
             if (asked.json) {
                 context.console()
                         .out()
@@ -170,7 +226,6 @@ public final class ExtractCommand implements Verb {
                 }
             }
         }
-        return ExitCode.DONE;
     }
 
     private TableExport.Format format() {
@@ -178,7 +233,7 @@ public final class ExtractCommand implements Verb {
         return switch (word) {
             case "csv" -> TableExport.Format.CSV;
             case "sql" -> dataOnly ? TableExport.Format.DATA_ONLY : TableExport.Format.SQL;
-            default -> throw new UsageError("--format '" + format + "', expected sql or csv");
+            default -> throw new UsageError("--format '" + format + "', expected sql, csv or custom");
         };
     }
 
@@ -191,6 +246,14 @@ public final class ExtractCommand implements Verb {
         return request;
     }
 
+    /** @param forced the tables with FORCE ROW LEVEL SECURITY */
+    static String whoCanLoad(List<String> forced) {
+        return forced.isEmpty()
+                ? "a superuser; or the owner of these tables"
+                : "a superuser; or a role with the owner's rights and with BYPASSRLS, because of FORCE ROW LEVEL SECURITY on "
+                        + LostState.named(forced);
+    }
+
     private static void print(TableExport.Exported done, ClusterSettings cluster, Output report) {
         String file = ShellWord.of(done.file());
         String table = done.tables().get(0);
@@ -201,6 +264,10 @@ public final class ExtractCommand implements Verb {
         if (done.format() == TableExport.Format.CSV) {
             report.println(
                     "note        a CSV file moves no sequence; if one was reset since the target, use --format sql --data-only");
+        }
+        if (!done.besides().forcedRowSecurity().isEmpty()) {
+            report.println(
+                    Printable.of("privilege   " + whoCanLoad(done.besides().forcedRowSecurity())));
         }
         String psql = "psql " + PsqlCommand.connection(cluster, done.database());
         report.println(Printable.of("next        "

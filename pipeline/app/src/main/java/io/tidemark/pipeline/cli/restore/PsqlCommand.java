@@ -29,16 +29,25 @@ final class PsqlCommand {
 
     /** Returns the option {@code -d} with the configured connection. Without one, it has the socket and the port of the running server. */
     static String connection(ClusterSettings cluster, String database) {
+        return connection(words(cluster), database);
+    }
+
+    static Map<String, String> words(ClusterSettings cluster) {
         Map<String, String> words = new TreeMap<>(Conninfo.words(Objects.toString(cluster.connection(), "")));
         if (words.isEmpty()) {
             Optional.ofNullable(cluster.dataDirectory())
                     .flatMap(PostmasterPid::ifReadable)
                     .ifPresent(server -> words.putAll(Map.of("host", server.socketDirectory(), "port", server.port())));
         }
-        return connection(words, database);
+        return words;
     }
 
     static String connection(Map<String, String> configured, String database) {
+        return "-d " + ShellWord.of(conninfo(configured, database));
+    }
+
+    /** Returns the connection string, without the quotes of the shell. */
+    static String conninfo(Map<String, String> configured, String database) {
         Map<String, String> words = new TreeMap<>(configured);
         words.keySet().removeAll(LEFT_OUT);
         words.values().removeIf(String::isEmpty);
@@ -47,10 +56,9 @@ final class PsqlCommand {
             words.put("target_session_attrs", "primary");
         }
         words.put("dbname", database);
-        return "-d "
-                + ShellWord.of(words.entrySet().stream()
-                        .map(word -> word.getKey() + "=" + quoted(word.getValue()))
-                        .collect(Collectors.joining(" ")));
+        return words.entrySet().stream()
+                .map(word -> word.getKey() + "=" + quoted(word.getValue()))
+                .collect(Collectors.joining(" "));
     }
 
     /** A backslash keeps the value readable within the quotes of the shell. */

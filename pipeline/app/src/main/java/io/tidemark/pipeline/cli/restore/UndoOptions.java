@@ -115,10 +115,10 @@ final class UndoOptions {
             lines.add("            " + Plural.of(done.largeObjects().saved(), "large object") + " to bring back");
         }
         notes(done).forEach(note -> lines.add("note        " + note));
-        lines.add(
-                "privilege   a superuser; or the owner of these tables, after GRANT SET ON PARAMETER session_replication_role"
-                        + (done.isEncrypted() ? ", temp_file_limit" : "")
-                        + ". The script keeps triggers from firing, and checks foreign keys itself");
+        lines.add("privilege   " + ExtractCommand.whoCanLoad(done.forcedRowSecurity())
+                + ", after GRANT SET ON PARAMETER session_replication_role"
+                + (done.isEncrypted() ? ", temp_file_limit" : "")
+                + ". The script keeps triggers from firing, and checks foreign keys itself");
         lines.add(
                 "conflicts   "
                         + (skipConflicts

@@ -1,13 +1,19 @@
 package io.tidemark.pipeline.restore.scratch;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,8 +26,11 @@ import reactor.core.publisher.Mono;
  * Runs pg_dump on one database of a scratch server. Its output has the database's own encoding, because no conversion keeps every
  * text. Blocks.
  */
-record PgDump(Path program, ScratchServer server, String database, ServerEncoding encoding) {
+public record PgDump(Path program, ScratchServer server, String database, ServerEncoding encoding) {
     private static final int MOST_ERROR_BYTES = 4096;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final List<String> CUSTOM = List.of("--format=custom");
+    private static final String NO_FILE = "no file was made";
 
     /** @param part an option that leaves the rows out, such as {@code --section=pre-data} */
     DumpedSchema schema(String part, List<String> relations) throws IOException {
@@ -33,27 +42,75 @@ record PgDump(Path program, ScratchServer server, String database, ServerEncodin
 
     /** @param relations with their schemas, both always in double quotes */
     void append(List<String> options, List<String> relations, Path file) throws IOException {
+        finish(start(options, relations, Redirect.appendTo(file.toFile())), NO_FILE);
+    }
+
+    /** Writes the whole database. The file must not be opened for appending: pg_dump goes back, and notes where each table begins. */
+    public void archive(Path file) throws IOException {
+        finish(start(CUSTOM, List.of(), Redirect.to(file.toFile())), NO_FILE);
+    }
+
+    /** Does the same for a stream, and returns the length. The last bytes wait for pg_dump's exit code, which the reader cannot see. */
+    public long archive(PrintStream out) throws IOException {
+        Process process = start(CUSTOM, List.of(), Redirect.PIPE);
+        try {
+            Rest rest = await(sequential(() -> allButTheEnd(process.getInputStream(), out)));
+            finish(process, "the dump on standard output is incomplete");
+            write(rest.bytes(), out);
+            return rest.position() + rest.bytes().limit();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private record Rest(long position, ByteBuffer bytes) {}
+
+    private static Rest allButTheEnd(InputStream in, PrintStream out) throws IOException {
+        Rest rest = new Rest(0, ByteBuffer.allocate(0));
+        for (byte[] next = in.readNBytes(BUFFER_BYTES); next.length > 0; next = in.readNBytes(BUFFER_BYTES)) {
+            write(rest.bytes(), out);
+            rest = new Rest(rest.position() + rest.bytes().limit(), ByteBuffer.wrap(next));
+        }
+        return rest;
+    }
+
+    private static void write(ByteBuffer bytes, PrintStream out) {
+        out.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
+        if (out.checkError()) {
+            throw new StoreFailed(
+                    "the dump on standard output is incomplete: its reader has ended, or its disk is full");
+        }
+    }
+
+    private Path errors() {
+        return server.place().root().resolve("pg_dump.log");
+    }
+
+    private Process start(List<String> options, List<String> relations, Redirect output) throws IOException {
         Path root = server.place().root();
-        Path errors = root.resolve("pg_dump.log");
         Path call = Files.write(root.resolve("pg_dump.sh"), call(options, relations));
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", call.toString(), program.toString())
                 .directory(root.toFile())
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(file.toFile()))
-                .redirectError(errors.toFile());
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(output)
+                .redirectError(errors().toFile());
         // PGHOSTADDR or PGSERVICE would lead to another server.
         builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
         builder.environment().put("PGCLIENTENCODING", encoding.name());
-        Process process = builder.start();
+        return builder.start();
+    }
+
+    /** @param consequence of a failure, for its message */
+    private void finish(Process process, String consequence) throws IOException {
         try {
-            process.getOutputStream().close();
             awaitDone(Mono.fromFuture(process.onExit()));
         } finally {
             process.destroyForcibly();
         }
         if (process.exitValue() != 0) {
-            try (InputStream said = Files.newInputStream(errors)) {
+            try (InputStream said = Files.newInputStream(errors())) {
                 throw new PostgresFailed(
-                        program + " ended with exit code " + process.exitValue() + "; no file was made",
+                        program + " ended with exit code " + process.exitValue() + "; " + consequence,
                         null,
                         null,
                         ServerEncoding.guess(said.readNBytes(MOST_ERROR_BYTES))

@@ -131,6 +131,12 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
                 .toList();
     }
 
+    /** Returns whether tables inherit from it that are not partitions. */
+    boolean hasChildren() {
+        return members.size() > 1
+                && members.stream().noneMatch(member -> member.kind().equals("p"));
+    }
+
     boolean isEncrypted() {
         return members.stream().anyMatch(member -> member.method().startsWith("tde_heap"));
     }

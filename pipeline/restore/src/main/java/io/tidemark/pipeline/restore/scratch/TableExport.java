@@ -71,6 +71,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
      * @param dependents the views, and the foreign keys of other tables, that the file has
      * @param leftOut what the file does not bring back
      * @param firingTriggers those that fire when the file is loaded
+     * @param forcedRowSecurity the tables into which their owner can load the file only with BYPASSRLS
      * @param mergesChildren whether a CSV file has the rows of tables that inherit from its own
      */
     public record Besides(
@@ -78,6 +79,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
             List<String> dependents,
             List<String> leftOut,
             List<String> firingTriggers,
+            List<String> forcedRowSecurity,
             @Json.Hidden boolean mergesChildren) {
         /** Returns sentences for the report. */
         public List<String> notes() {
@@ -157,16 +159,15 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
         Dependents dependents = format == Format.SQL ? Dependents.of(session, names) : Dependents.NONE;
         List<String> leftOut = new ArrayList<>(dependents.others());
         leftOut.addAll(objects.unsearched());
-        List<SourceTable.Member> members = all.get(0).members();
-        boolean mergesChildren = pgDump == null
-                && members.size() > 1
-                && members.stream().noneMatch(member -> member.kind().equals("p"));
+        boolean mergesChildren = pgDump == null && all.get(0).hasChildren();
         if (mergesChildren) {
             leftOut.add("the own columns of the child tables, and which of them each row was in");
         }
         Path partial = file.begin(server.place());
         ServerEncoding encoding = session.encoding();
+        List<String> existing = List.of();
         if (pgDump == null) {
+            existing = List.of(all.get(0).name());
             encoding = copy(server, session, all.get(0), partial);
             if (!objects.oids().isEmpty()) {
                 leftOut.add(
@@ -179,6 +180,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
                 script.writeAll(objects, dependents);
             } else {
                 script.writeRows(objects);
+                existing = script.copiedInto();
             }
         }
         requireAll(rows, partial);
@@ -189,6 +191,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
                 shown.apply(dependents.included()),
                 shown.apply(leftOut),
                 pgDump == null ? shown.apply(firingTriggers(session, names)) : List.of(),
+                RowSecurity.forced(session, existing),
                 mergesChildren);
         return new Exported(
                 file.path(),

@@ -27,6 +27,8 @@ final class TableScript {
         --
         --     psql -X -d DATABASE -1 -v ON_ERROR_STOP=1 -f FILE
         --
+        -- To add rows to an existing table with FORCE ROW LEVEL SECURITY, the owner also needs BYPASSRLS.
+        --
         SET client_encoding = '%1$s';
         SET standard_conforming_strings = on;
         %2$s
@@ -34,6 +36,13 @@ final class TableScript {
         %3$s-- Functions in indexes, constraints and generated columns run with this search path.
         SELECT set_config('%4$s', concat_ws(', ', %5$s, nullif(btrim(:'tidemark_own_path'), '')), false) AS tidemark_unused \\gset
 
+        """;
+
+    /** If psql went on after an error, it would load the tables without policies alone. */
+    private static final String GUARDED = """
+        \\set tidemark_on_error_stop :ON_ERROR_STOP
+        \\set ON_ERROR_STOP on
+        %s\\set ON_ERROR_STOP :tidemark_on_error_stop
         """;
 
     /** A setting for one transaction outlives its statement only within a transaction block. */
@@ -113,8 +122,16 @@ final class TableScript {
     void writeRows(LargeObjects objects) throws IOException {
         List<SourceSequence> sequences = SourceSequence.of(session, tables);
         begin();
+        append(String.format(
+                Locale.ROOT, GUARDED, RowSecurity.guard("SELECT unnest(" + ScriptText.relations(copiedInto()) + ")")));
         rows(objects, sequences, "");
         end();
+    }
+
+    /** Returns the tables that the script's COPY statements name. Only their policies count, and not those of their parents. */
+    List<String> copiedInto() {
+        return Stream.concat(steps.stream().flatMap(step -> step.tables().stream()), roots.stream())
+                .toList();
     }
 
     /** Writes a script that also creates the tables, and what was dropped with them. */

@@ -52,15 +52,30 @@ public record ServerPrograms(
      */
     public Path dump(int major, @Nullable Path named) {
         List<String> seen = new ArrayList<>();
+        return findDump(major, named, version -> version >= major, seen)
+                .orElseThrow(() -> missing(
+                        "the table needs pg_dump of PostgreSQL " + major + " or newer",
+                        seen,
+                        "install it, or name it: --pg-dump FILE. --format csv needs no pg_dump"));
+    }
+
+    /** Does the same for a whole database. A newer pg_restore sends settings that the server does not know, so only the user may choose one. */
+    public Path dumpOfDatabase(int major, @Nullable Path named) {
+        List<String> seen = new ArrayList<>();
+        return findDump(major, named, version -> version == major, seen)
+                .orElseThrow(
+                        () -> missing(
+                                "the database needs pg_dump of PostgreSQL " + major,
+                                seen,
+                                "install it, or name it: --pg-dump FILE. The dump of a newer one may load only into a newer server"));
+    }
+
+    private Optional<Path> findDump(int major, @Nullable Path named, IntPredicate searched, List<String> seen) {
         List<Path> directories =
                 Stream.concat(Stream.ofNullable(chosen), usual(major).stream()).toList();
-        Optional<Path> found = named == null
-                ? find("pg_dump", directories, version -> version >= major, seen)
+        return named == null
+                ? find("pg_dump", directories, searched, seen)
                 : Optional.of(named).filter(program -> fits(program, version -> version >= major, seen));
-        return found.orElseThrow(() -> missing(
-                "the table needs pg_dump of PostgreSQL " + major + " or newer",
-                seen,
-                "install it, or name it: --pg-dump FILE. --format csv needs no pg_dump"));
     }
 
     /** Returns the directory in which the server most likely is. It runs no program, so root may ask too. */

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param internalKeys null if the relations keep their keys
  * @param settings the values of pg_tde's settings that the restored server needs, by name
  * @param unwantedRings the key rings in the backup that are not restored, because they hold the origin's principal keys
+ * @param ofDatabases the keys that the databases had on the origin
  */
 public record KeyPlan(
         int relations,
@@ -54,7 +55,8 @@ public record KeyPlan(
         List<Note> notes,
         KeyChoice.@Nullable NewKeys internalKeys,
         Map<String, String> settings,
-        Set<FilePath> unwantedRings) {
+        Set<FilePath> unwantedRings,
+        DatabaseKeys ofDatabases) {
     private static final int SHORT_KEY_BITS = 128;
 
     public KeyPlan {
@@ -119,7 +121,8 @@ public record KeyPlan(
                 notes,
                 choice.internalKeys(),
                 settings,
-                unwanted);
+                unwanted,
+                new DatabaseKeys(files, later));
     }
 
     private static Map<String, String> settings(RestoredKeys keys, LaterKeyFiles later, KeyChoice choice) {

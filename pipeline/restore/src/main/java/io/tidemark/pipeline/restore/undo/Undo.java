@@ -11,6 +11,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.restore.scratch.ExportFile;
+import io.tidemark.pipeline.restore.scratch.RowSecurity;
 import io.tidemark.pipeline.restore.scratch.ScratchPlace;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.undo.LoggedTransaction.Pages;
@@ -103,6 +104,7 @@ public final class Undo implements AutoCloseable {
     /**
      * @param isEncrypted whether the script also sets {@code temp_file_limit}
      * @param otherTables those that the transaction has changed too, and that the request leaves out
+     * @param forcedRowSecurity the tables that their owner can use in the script only with BYPASSRLS
      */
     public record Written(
             Path file,
@@ -113,7 +115,8 @@ public final class Undo implements AutoCloseable {
             long bytes,
             boolean isEncrypted,
             LargeObjectCounts largeObjects,
-            List<String> otherTables) {}
+            List<String> otherTables,
+            List<String> forcedRowSecurity) {}
 
     /** @param place lives as long as this object */
     public Undo(
@@ -195,7 +198,6 @@ public final class Undo implements AutoCloseable {
         UndoScript opened = requireNonNull(script);
         RowPairs paired = requireNonNull(pairs);
         try {
-
             List<FollowedKeys.Cascade> cascades = server.in(database, session -> {
                 server.requireFilesOf(
                         session, oids(versions.stream().map(RowVersions::table).toList()));
@@ -220,6 +222,8 @@ public final class Undo implements AutoCloseable {
             changed.forEach(RowVersions::requireDistinct);
             List<Table> counted = paired.counted();
             FollowedKeys.requireParents(cascades, counted);
+            List<String> secured =
+                    server.in(database, session -> RowSecurity.forcedWithRelated(session, oids(paired.tables())));
             opened.finish(paired.tables(), paired.unpaired());
             return new Written(
                     request.file().path(),
@@ -232,7 +236,8 @@ public final class Undo implements AutoCloseable {
                     objects.counted(),
                     otherTables.stream()
                             .map(table -> ServerEncoding.shown(table.name()))
-                            .toList());
+                            .toList(),
+                    secured);
         } catch (IOException | UncheckedIOException e) {
             throw request.file().notWritten(e);
         }

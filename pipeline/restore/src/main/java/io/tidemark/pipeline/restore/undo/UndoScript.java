@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.scratch.NotValidConstraints;
+import io.tidemark.pipeline.restore.scratch.RowSecurity;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
@@ -40,6 +41,7 @@ final class UndoScript implements AutoCloseable {
             """;
 
     private static final String ROWS = "-- ROWS\n";
+    private static final String TABLES = "SELECT to_regclass(name) FROM pg_temp.undo_table";
     private static final List<String> FUNCTIONS =
             List.of("statements.sql", "compare.sql", "constraints.sql", "apply.sql", "large-objects.sql");
     private static final String NULL = "\\N";
@@ -72,9 +74,8 @@ final class UndoScript implements AutoCloseable {
         String steps = resource("undo.sql")
                 .replace("-- SETTINGS\n", SETTINGS)
                 .replace("-- FUNCTIONS\n\n", functions)
-                .replace(
-                        "-- CONSTRAINTS\n",
-                        NotValidConstraints.variables("SELECT to_regclass(name) FROM pg_temp.undo_table", "false"))
+                .replace("-- ROW SECURITY\n", RowSecurity.guard(TABLES))
+                .replace("-- CONSTRAINTS\n", NotValidConstraints.variables(TABLES, "false"))
                 .replace("@XID@", Long.toString(xid))
                 .replace("@SKIP@", request.conflicts() == Undo.Conflicts.SKIP ? "on" : "off")
                 .replace("@SCOPE@", request.tables().isEmpty() ? "" : " in these tables")

@@ -4,6 +4,8 @@
 --     psql -X -d DATABASE -f FILE -v skip_conflicts=on    leaves out the rows with conflicts
 --     psql -X -d DATABASE -f FILE -v merge_columns=on     sets back only the changed columns, if later work has changed others
 --
+-- Run it as a superuser, or as the owner of the tables after GRANT SET ON PARAMETER session_replication_role.
+-- If one of them, or a table that a foreign key connects with them, has FORCE ROW LEVEL SECURITY, the owner also needs BYPASSRLS.
 -- It runs only on the cluster of the backup, or on a copy of it; -v system_identifier=N names another.
 -- It is one transaction, and can be run again without harm.
 \set ON_ERROR_STOP on
@@ -91,6 +93,7 @@ BEGIN
         ORDER BY undone, is_dependent, id LIMIT 1000$sql$, t.identity, t.stage);
 END $$;
 
+-- ROW SECURITY
 -- Old rows need not meet a constraint that is NOT VALID.
 -- CONSTRAINTS
 :tidemark_drop

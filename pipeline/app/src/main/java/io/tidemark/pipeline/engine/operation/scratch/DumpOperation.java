@@ -1,0 +1,77 @@
+package io.tidemark.pipeline.engine.operation.scratch;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.config.RehearsalRules;
+import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.dump.DatabaseExport;
+import io.tidemark.pipeline.restore.plan.PlannedKeys;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Takes one whole database out of a scratch copy. A dry run restores only its catalogs, unless the scope says otherwise. */
+public record DumpOperation(
+        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
+    /**
+     * What was written, and from which state of the cluster.
+     *
+     * @param pgDump the program that has written it
+     */
+    public record Done(
+            DatabaseExport.Dumped dumped,
+            String database,
+            Path pgDump,
+            String repository,
+            BackupLabel backup,
+            Lsn end,
+            long restoredBytes) {}
+
+    /**
+     * @param request names the database
+     * @param pgDump the program that the user has named; null to search
+     */
+    public Done run(RestoreRequest request, DatabaseExport export, @Nullable Path pgDump) {
+        if (request.goal().databases().size() != 1) {
+            throw new UsageError("it is not known which database to write", "name it: --database NAME");
+        }
+        export.output().requireWritable();
+        // A second try must never follow a part of a dump, and none follows a restore of the whole database.
+        SmallRestore small = new SmallRestore(
+                export.run() == DatabaseExport.Run.DRY ? scope : CopyScope.WHOLE_DATABASE, audience, site.cpu());
+        return small.run(() -> run(small, request, export, pgDump));
+    }
+
+    private Done run(SmallRestore small, RestoreRequest request, DatabaseExport export, @Nullable Path pgDump) {
+        try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
+            RestorePlan whole = copy.planForRows(request);
+            if (whole.keys() != null) {
+                export.output().requirePlaintextAllowed();
+            }
+            RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(List.of()));
+            Path server = copy.requirePossible(plan);
+            Path dump = copy.programs()
+                    .dumpOfDatabase(plan.draft().backup().cluster().postgres(), pgDump);
+            ScratchCopy.Opened opened = copy.open(plan, server);
+            RestorePlan done = opened.running().plan();
+            PlannedKeys keys = done.keys();
+            String database = request.goal().databases().get(0);
+            return new Done(
+                    export.run(
+                            opened.server(),
+                            database,
+                            dump,
+                            keys == null ? null : keys.found().ofDatabases()),
+                    database,
+                    dump,
+                    done.source().name(),
+                    done.backup(),
+                    opened.running().recovered().end(),
+                    done.bytesOnDisk());
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.tidemark.pipeline.restore.dump;
+
+/** Quotes names and texts for statements that a person copies into a shell. Pure. */
+final class SqlText {
+    private SqlText() {}
+
+    static String quoted(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    /** Returns a constant on one line, which no setting changes. Dollar quotes stay readable within the quotes of the shell. */
+    static String constant(String text) {
+        if (text.chars().noneMatch(c -> c == '$' || c < ' ')) {
+            return "$$" + text + "$$";
+        }
+        StringBuilder escaped = new StringBuilder("E'");
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ') {
+                escaped.append(c < 0x10 ? "\\x0" : "\\x").append(Integer.toHexString(c));
+            } else {
+                escaped.append(c == '\\' || c == '\'' ? String.valueOf(c) : "").append(c);
+            }
+        }
+        return escaped.append('\'').toString();
+    }
+}
