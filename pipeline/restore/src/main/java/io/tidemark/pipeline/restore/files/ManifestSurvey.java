@@ -320,12 +320,7 @@ public final class ManifestSurvey {
         if (link == null || !path.isBelow(link)) {
             return;
         }
-        FilePath below = RestoredPaths.below(link, path);
-        FilePath version = FilePath.of(header().cluster().tablespaceDirectory());
-        boolean own = link.equals(RestoredPaths.WAL)
-                ? WalDirectoryNames.isOwn(below.toString())
-                : below.equals(version) || below.isBelow(version);
-        if (!own) {
+        if (!RestoredPaths.isOwnBehind(link, path, header().cluster().tablespaceDirectory())) {
             throw new IntegrityFailed("'" + path + "' is not a file that PostgreSQL creates under the link '" + link
                     + "': it is not restored");
         }

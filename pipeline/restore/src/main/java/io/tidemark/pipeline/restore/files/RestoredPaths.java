@@ -115,4 +115,13 @@ public final class RestoredPaths {
                         : span.firstPage() + "-" + (span.firstPage() + span.count() - 1))
                 .collect(Collectors.joining(", "));
     }
+
+    /** Whether PostgreSQL itself uses a path behind a link: a name of {@code pg_wal}, or its own directory in a tablespace. */
+    static boolean isOwnBehind(FilePath link, FilePath path, String tablespaceDirectory) {
+        FilePath below = below(link, path);
+        FilePath version = FilePath.of(tablespaceDirectory);
+        return link.equals(WAL)
+                ? WalDirectoryNames.isOwn(below.toString())
+                : below.equals(version) || below.isBelow(version);
+    }
 }
