@@ -60,7 +60,7 @@ public final class TestEnvironment {
     }
 
     /** Returns the variable with which the launcher starts Java for each command. */
-    Map<String, String> realJava() {
+    public Map<String, String> realJava() {
         return Map.of("TIDEMARK_JAVA", Shipped.java().toString());
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.child.ProcessSearch;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.PgTde;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +145,9 @@ final class StagingRefreshTest {
                 .isEqualTo(2);
         if (ENCRYPTED) {
             assertThat(both.run("restore", source, "--become=staging").said()).contains("a principal key of its own");
+            assertThat(both.run("restore", source, "--become=staging", "--principal-key=kms:production")
+                            .said())
+                    .contains("needs one of its own");
         }
         origin.stop();
         String wrong = "--set=cluster.staging.data-directory=" + origin.dataDirectory();
@@ -185,6 +190,9 @@ final class StagingRefreshTest {
         }
 
         staging.stop();
+        if (states.size() == 2) {
+            killWhileItWrites(words);
+        }
         assertThat(must("restore", words.toArray(String[]::new))).contains("read-write on timeline " + timeline);
         must("backup", "--cluster", "staging", "--checkpoint=fast");
 
@@ -212,6 +220,21 @@ final class StagingRefreshTest {
         }
         states.add(own);
         assertThat(objectsOfProduction()).isEqualTo(before);
+    }
+
+    /** The limit keeps the restore busy with its files. The timer's next run must continue by itself. */
+    private void killWhileItWrites(List<String> words) {
+        List<String> slow = new ArrayList<>(words);
+        slow.add("--set=limits.download=1MiB");
+        Programs.Running restore = both.with(cluster.programs().with(environment.realJava()))
+                .start("restore", slow.toArray(String[]::new));
+        Path staging = cluster.directory().resolve("staging");
+        Cluster.await(
+                cluster.serverOn("staging"),
+                () -> Files.exists(staging.resolve("tidemark.restore")) && Files.exists(staging.resolve("base")),
+                "the refresh writes its files");
+        new ProcessSearch(List.of("--become", both.configuration().toString())).kill();
+        assertThat(restore.outcome(Duration.ofMinutes(1)).succeeded()).isFalse();
     }
 
     private void requireRestorable(Ledger earlier) throws SQLException {

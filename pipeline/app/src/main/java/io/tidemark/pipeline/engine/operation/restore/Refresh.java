@@ -3,11 +3,13 @@ package io.tidemark.pipeline.engine.operation.restore;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
@@ -36,6 +38,7 @@ import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.unarchived.WalSource;
+import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
@@ -220,6 +223,9 @@ final class Refresh {
                             + " needs a principal key of its own",
                     "add --principal-key PROVIDER:NAME --create-principal-key, with a provider of keys.provider");
         }
+        if (plan.keys() != null) {
+            requireOtherKeys(plan);
+        }
         OtherCluster other = destination.becomes();
         if (other != null && other.timeline().compareTo(plan.draft().path().timeline()) <= 0) {
             throw new RefusedForSafety(
@@ -231,6 +237,27 @@ final class Refresh {
         List<Path> changed = disksOf(plan.directory());
         plan.places().outside().forEach(place -> changed.add(place.directory()));
         requireNobodyElses(changed);
+    }
+
+    /** pg_tde finds a key by its name, so the names that the backup has are taken. */
+    private void requireOtherKeys(RestorePlan plan) {
+        CaptureReader captures =
+                new CaptureReader(plan.source().objects(), plan.draft().system().system());
+        List<String> taken = awaitList(plan.draft()
+                .manifest()
+                .takeWhile(line -> !(line instanceof ManifestLine.Entry))
+                .ofType(ManifestLine.Capture.class)
+                .transform(inTurn(line -> captures.files(line.node(), line.capture()), 1))
+                .flatMapIterable(files -> files.headers().values())
+                .map(header -> header.info().name()));
+        for (KeyChoice.Named named : plan.request().destination().keys().named()) {
+            if (taken.contains(named.key())) {
+                throw new UsageError(
+                        "cluster " + origin.name() + " has a principal key named \"" + named.key() + "\", and "
+                                + cluster.name() + " needs one of its own",
+                        "give --principal-key another name, and add --create-principal-key");
+            }
+        }
     }
 
     private void requireNobodyElses(List<Path> changed) {
