@@ -33,7 +33,10 @@ final class EncryptedHostTest {
         String server = System.getProperty("tidemark.pg_tde", "");
         assumeFalse(server.isEmpty(), "needs: a live pg_tde that runs on Debian 12");
         String older = System.getProperty("tidemark.older-deb", "");
-        try (TestHost host = TestHost.start(server + ":" + server, Release.ROOT + "/deploy/compose/kms:/kms", (older.isEmpty() ? "/dev/null" : older) + ":/older.deb")) {
+        try (TestHost host = TestHost.start(
+                server + ":" + server,
+                Release.ROOT + "/deploy/compose/kms:/kms",
+                (older.isEmpty() ? "/dev/null" : older) + ":/older.deb")) {
             Site site = new Site(host);
             site.startMinio();
             site.startServer("kms", "/kms/serve localhost /etc/pg_tde postgres", 5696);

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +37,10 @@ final class Backups {
             }
         }
         // Some backups exclude this file, so it comes and goes in a chain of incremental ones.
-        Files.writeString(
-                history.production().data().resolve("notes"),
-                "backup " + history.backups().size());
+        Path data = history.production().data();
+        Path notes = data.resolve("notes");
+        Files.writeString(notes, "backup " + history.backups().size());
+        Files.setOwner(notes, Files.getOwner(data));
         record(history, history.should(words(history, history.production().server())));
     }
 
