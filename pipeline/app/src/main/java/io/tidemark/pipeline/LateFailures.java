@@ -1,8 +1,8 @@
 package io.tidemark.pipeline;
 
-import java.util.concurrent.CompletionException;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.failure.Detour;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Hooks;

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline;
 
-import java.util.concurrent.CompletionException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.backup.pack.EarlierLost;
@@ -10,6 +9,7 @@ import io.tidemark.sinks.StoreUnavailable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;

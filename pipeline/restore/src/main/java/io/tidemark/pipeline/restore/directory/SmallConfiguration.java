@@ -24,9 +24,6 @@ public final class SmallConfiguration {
             host all all ::1/128 scram-sha-256
             """;
 
-    private static final Map<String, String> FILES =
-            Map.of("postgresql.conf", HEADING, "pg_hba.conf", HEADING + HBA, "pg_ident.conf", HEADING);
-
     private static final Path DEBIAN_SOCKETS = Path.of("/var/run/postgresql");
 
     private SmallConfiguration() {}
@@ -35,15 +32,15 @@ public final class SmallConfiguration {
      * Returns the files by their names. On Debian, another user than {@code postgres} could not start the server with the usual files, because the
      * directory for sockets is closed to that user, and could not log in either. The owner of a data directory can do all of this by hand.
      */
-    private static Map<String, String> contents(String user, Path sockets) {
+    private static Map<String, String> contents(String user, Path sockets, String hba) {
         if (!Files.exists(sockets) || Files.isWritable(sockets) || !user.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*")) {
-            return FILES;
+            return Map.of("postgresql.conf", HEADING, "pg_hba.conf", HEADING + hba, "pg_ident.conf", HEADING);
         }
         return Map.of(
                 "postgresql.conf",
                         HEADING + "unix_socket_directories = '/tmp'    # " + user + " may not write in " + sockets
                                 + "\n",
-                "pg_hba.conf", HEADING + HBA.replace("peer", "peer map=owner"),
+                "pg_hba.conf", HEADING + hba.replace("peer", "peer map=owner"),
                 "pg_ident.conf", HEADING + "owner /^(.*)$ \\1\nowner \"" + user + "\" postgres\n");
     }
 
@@ -55,7 +52,9 @@ public final class SmallConfiguration {
         if (destination.lineage() == Destination.Lineage.COPY
                 && !survey.configurationNames().contains(RestoredPaths.CONF)
                 && !kept.has(RestoredPaths.CONF)) {
-            contents(System.getProperty("user.name"), DEBIAN_SOCKETS).forEach((name, content) -> {
+            // A copy that becomes another cluster is backed up, and "all" does not cover replication connections.
+            String hba = HBA + (destination.becomes() == null ? "" : HBA.replace(" all all ", " replication all "));
+            contents(System.getProperty("user.name"), DEBIAN_SOCKETS, hba).forEach((name, content) -> {
                 FilePath path = FilePath.of(name);
                 if (!survey.configurationNames().contains(path) && !kept.has(path)) {
                     files.put(path, content);

@@ -127,7 +127,8 @@ final class Refresh {
                 answered.put(settings, systems);
             } catch (StoreException | TidemarkException away) {
                 String what = "repository \"" + settings.name() + "\" of cluster " + cluster.name()
-                        + " cannot be asked which timelines are taken: " + away.getMessage();
+                        + " cannot be asked which timelines are taken: "
+                        + HintedMessage.read(String.valueOf(away.getMessage())).text();
                 if (settings.required()) {
                     throw new StoreFailed(
                             what,
@@ -136,7 +137,7 @@ final class Refresh {
                                             "`tidemark check` says more. If the cluster is new, `tidemark init` makes its repository"),
                             away);
                 }
-                caller.warn(HintedMessage.inOneLine(what));
+                caller.warn(what);
             }
         }
         return highest;
