@@ -199,7 +199,12 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) {
         }
         notes.add("pg_tde encrypts the tables of tde_heap again, under the database's own principal key \"" + key.name()
                 + "\" of provider " + provider.name() + ", which must still be there");
-        return KeyStatements.of(schema.get(0), key.name(), provider);
+        KeyStatements statements = KeyStatements.of(schema.get(0), key.name(), provider);
+        if (statements.before().isEmpty()) {
+            notes.add("pg_tde is in schema " + ServerEncoding.shown(schema.get(0))
+                    + ", so that key is set after the load, and the load needs a default key in the cluster");
+        }
+        return statements;
     }
 
     private long write(PgDump dump) {
