@@ -80,7 +80,9 @@ final class LostObjectTest {
 
     @Test
     void afterARuleHasDeletedTheOldestObjects_aNewHostPutsThemBack() throws IOException {
-        assertThat(objects("spare")).hasSize(1);
+        // The keyset has one spare, and so have the full backup's key files and their internal keys.
+        assertThat(objects("spare")).hasSize(3);
+        assertThat(objects("spare/backup")).hasSize(2);
         loseKeysetAndMarker();
         ScratchDirectory.delete(cluster.directory.resolve("memory"));
         cluster.unset("keys.recipients.0.provider");
