@@ -25,6 +25,9 @@ install_programs() {
     # This package has the program without its service.
     command -v tinyproxy >/dev/null 2>&1 || missing+=(tinyproxy-bin)
     [ -x /usr/sbin/sshd ] || missing+=(openssh-server)
+    command -v fusermount3 >/dev/null 2>&1 || missing+=(fuse3)
+    pkg-config --exists fuse3 2>/dev/null || missing+=(pkg-config libfuse3-dev)
+    command -v mkfs.ext4 >/dev/null 2>&1 || missing+=(e2fsprogs)
     command -v objcopy >/dev/null 2>&1 || missing+=(binutils)
     command -v pg_createcluster >/dev/null 2>&1 || missing+=(postgresql)
     /usr/bin/python3 -c 'import cryptography' 2>/dev/null || missing+=(python3 python3-cryptography)

@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
 
   <dependencies>
-    <!-- Only so that it is built first: the client is copied beside its jars. -->
+    <!-- Only so that it is built first: the C programs are copied beside its jars. -->
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>pipeline</artifactId>
@@ -34,6 +34,16 @@
             </goals>
             <configuration>
               <executable>${project.basedir}/client/build</executable>
+            </configuration>
+          </execution>
+          <execution>
+            <id>file-system</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/fs/build</executable>
             </configuration>
           </execution>
         </executions>

@@ -87,7 +87,7 @@ refuse_what_others_can_change "$lib" "$lib"/* "$natives"/* "$cloud"/*
 options=-XX:CompileCommand=quiet
 scale=0.002
 case $verb in
-    backup | scheduled-backup | restore | rehearse | extract | patroni | verify | reencrypt | receive | daemon) mostly_native=yes ;;
+    backup | scheduled-backup | restore | filling | rehearse | extract | patroni | verify | reencrypt | receive | daemon) mostly_native=yes ;;
     # These commands read little, and end before the optimizing compiler pays off.
     info | config | completion) options="$options -XX:TieredStopAtLevel=1" mostly_native='' ;;
     *) mostly_native='' ;;

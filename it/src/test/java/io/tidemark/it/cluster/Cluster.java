@@ -248,10 +248,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts a command in a Java process of its own, which the test may watch or kill. */
     public Programs.Running start(String verb, String... arguments) {
-        Programs.Running started = product.with(
-                        programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : environment.realJava()))
-                .start(verb, arguments);
+        Programs.Running started = product.with(inOwnProcesses()).start(verb, arguments);
         return List.of("daemon", "receive").contains(verb) ? watch(started) : started;
+    }
+
+    Programs inOwnProcesses() {
+        return programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : environment.realJava());
     }
 
     /** Makes {@link #close} look for warnings in the log of a service or a receiver. */

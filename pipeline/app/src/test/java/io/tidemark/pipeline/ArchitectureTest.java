@@ -62,7 +62,7 @@ final class ArchitectureTest {
         {"engine"},
         {"check", "inspect", "maintenance"},
         VERBS,
-        {"tde"},
+        {"tde", "filling"},
         {"json"},
         {"catalog", "keys", "stage"},
         {"postgres", "wal", "config", "event"},

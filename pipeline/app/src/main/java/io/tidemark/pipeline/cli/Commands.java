@@ -30,6 +30,7 @@ import io.tidemark.pipeline.cli.repository.RepairCommand;
 import io.tidemark.pipeline.cli.repository.SheetCommand;
 import io.tidemark.pipeline.cli.repository.VerifyCommand;
 import io.tidemark.pipeline.cli.restore.ExtractCommand;
+import io.tidemark.pipeline.cli.restore.FillingCommand;
 import io.tidemark.pipeline.cli.restore.PatroniCommand;
 import io.tidemark.pipeline.cli.restore.PromoteCommand;
 import io.tidemark.pipeline.cli.restore.RehearseCommand;
@@ -61,7 +62,7 @@ public final class Commands {
         groups.put("Archiving, run by PostgreSQL", List.of("archive-push", "archive-get", "receive", "daemon"));
         groups.put(
                 "Back up and restore",
-                List.of("backup", "restore", "extract", "promote", "patroni", "info", "timeline"));
+                List.of("backup", "restore", "filling", "extract", "promote", "patroni", "info", "timeline"));
         groups.put("Check", List.of("check", "verify", "rehearse", "notify", "report"));
         groups.put("Maintain repositories", List.of("expire", "wal", "copy", "leave", "repair"));
         groups.put("Manage keys", List.of("keys", "reencrypt", "kmip", "tde"));
@@ -82,6 +83,7 @@ public final class Commands {
             case "daemon" -> new DaemonCommand();
             case "backup" -> new BackupCommand();
             case "restore" -> new RestoreCommand();
+            case "filling" -> new FillingCommand();
             case "extract" -> new ExtractCommand();
             case "patroni" -> new PatroniCommand();
             case "info" -> new InfoCommand();

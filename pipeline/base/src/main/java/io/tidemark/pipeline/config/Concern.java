@@ -12,6 +12,9 @@ public enum Concern {
     WAL_GIVEN_UP("given-up", Seen.BY_ALL, "WAL was given up, and no later backup is known", "backup"),
     PROMOTION_WAITS(
             "promotion", Seen.BY_ALL, "a promotion waits, and can make this standby a primary at any time", "check"),
+    FILLING_UNFINISHED(
+            "filling", Seen.BY_ALL, "an instant recovery is not filled yet, and no backup can be taken", "filling"),
+    FILLING_STUCK("filling", Seen.BY_ALL, "the filling of an instant recovery cannot go on", "filling"),
     PG_WAL_UNREADABLE("pg_wal", Seen.BY_SERVICE, "pg_wal cannot be read", "daemon status"),
     SLOT_FILLS_WAL("slots", Seen.BY_ALL, "a replication slot can fill pg_wal", "check"),
     RECEIVER_STOPPED("slots", Seen.BY_ASKING, "WAL is not streamed", "check"),

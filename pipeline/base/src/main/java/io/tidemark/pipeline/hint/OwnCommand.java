@@ -61,6 +61,12 @@ public record OwnCommand(List<String> words) {
         return !words.isEmpty() && words.stream().noneMatch(PASSWORD.asPredicate());
     }
 
+    /** Returns the command without some options that take no value. */
+    public OwnCommand without(String... flags) {
+        return new OwnCommand(
+                words.stream().filter(word -> !List.of(flags).contains(word)).toList());
+    }
+
     /** Returns the end of a hint: the whole command with these options, or only the options if the command cannot be shown. */
     public String offer(List<Option> options) {
         if (!canBeShown()) {

@@ -26,7 +26,7 @@ public record Installation(Path launcher, Path libraries) {
 
     public List<Path> files() throws IOException {
         try (Stream<Path> files = Files.list(libraries)) {
-            return files.filter(file -> file.toString().matches(".*(\\.(jar|jsa|classes)|/tidemark-client)"))
+            return files.filter(file -> file.toString().matches(".*(\\.(jar|jsa|classes)|/tidemark-(client|fs))"))
                     .sorted()
                     .toList();
         }

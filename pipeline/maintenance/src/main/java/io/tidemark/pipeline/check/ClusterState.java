@@ -6,6 +6,7 @@ import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.server.ServerAccess;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.io.IOException;
@@ -31,11 +32,16 @@ public record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<Se
         return Mono.zip(
                         walDirectory().singleOptional(),
                         waiting().singleOptional(),
-                        server.onErrorComplete().map(ServerState::archiver).singleOptional())
+                        server.onErrorComplete().map(ServerState::archiver).singleOptional(),
+                        Mono.justOrEmpty(cluster.dataDirectory())
+                                .flatMap(directory -> Mono.fromCallable(() -> FillingStatus.of(directory))
+                                        .subscribeOn(files))
+                                .singleOptional())
                 .map(seen -> new Observation.Wal(
                         seen.getT1().orElse(null),
                         seen.getT2().orElse(null),
-                        seen.getT3().orElse(null)));
+                        seen.getT3().orElse(null),
+                        seen.getT4().orElse(null)));
     }
 
     private Mono<WalDirectory> walDirectory() {

@@ -48,7 +48,7 @@ public record HealthProbe(
     @Override
     public void examine(ProbeReport report) {
         var seen = await(Mono.zip(
-                wal.takeUntilOther(timeUp).defaultIfEmpty(Observation.Wal.in(null)),
+                wal.takeUntilOther(timeUp).defaultIfEmpty(Observation.Wal.in(null, null)),
                 Flux.fromIterable(repositories)
                         .transform(sideBySideInOrder(this::observed, Math.max(1, repositories.size())))
                         .collectList()));

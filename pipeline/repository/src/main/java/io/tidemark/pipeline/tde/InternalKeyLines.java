@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Writes and reads internal keys as lines of JSON, the content of {@code tde-keys/} objects: first the ranges of WAL, then the
  * relations, both in their order. The same keys always give the same bytes.
  */
-final class InternalKeyLines {
+public final class InternalKeyLines {
     /** Every line is shorter, even with a key of 32 bytes and the longest numbers. */
     private static final int LINE_BYTES = 320;
 
@@ -37,7 +37,7 @@ final class InternalKeyLines {
     private InternalKeyLines() {}
 
     /** Returns the lines, which are secret: the caller must wipe them. */
-    static byte[] write(InternalKeys keys) {
+    public static byte[] write(InternalKeys keys) {
         int lines = keys.wal().ranges().size() + keys.relations().size();
         ByteBuffer text = ByteBuffer.allocate(Math.multiplyExact(lines, LINE_BYTES));
         try {
@@ -89,7 +89,7 @@ final class InternalKeyLines {
      * @return given
      */
     @SuppressWarnings("UnusedException") // its message may quote a key
-    static InternalKeys read(String where, ByteBuffer text) {
+    public static InternalKeys read(String where, ByteBuffer text) {
         List<WalEncryptionRange> ranges = new ArrayList<>();
         Map<RelFileLocator, InternalKey> relations = new HashMap<>();
         int line = 0;

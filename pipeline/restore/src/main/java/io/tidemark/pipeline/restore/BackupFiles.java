@@ -96,7 +96,8 @@ record BackupFiles(
         return file.relation() != null
                 && file.size() <= BATCHED_BYTES
                 && plan.start() != DirectoryState.STOPPED_CLUSTER
-                && !plan.isLeftOut(file);
+                && !plan.isLeftOut(file)
+                && !plan.isDeferred(file);
     }
 
     /**
@@ -124,7 +125,7 @@ record BackupFiles(
     }
 
     private Mono<Void> restore(PlacedFile one) {
-        return plan.isLeftOut(one.file())
+        return plan.isLeftOut(one.file()) || plan.isDeferred(one.file())
                 ? restorer.leaveOut(one.file(), one.into(), one.path())
                 : restorer.restore(one.file(), one.into(), one.path(), changes);
     }

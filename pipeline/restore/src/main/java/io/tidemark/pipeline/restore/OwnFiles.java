@@ -55,6 +55,7 @@ public final class OwnFiles {
         own += plan.survey().header().tablespaceMap() == null ? 0 : 1;
         own += plan.draft().branch().chosen().isNone() ? 0 : 1;
         own += needsTimeline(plan) ? 1 : 0;
+        own += plan.request().destination().instant() == null ? 0 : 1;
         Set<String> names = new HashSet<>(plan.config().namesAtTop(plan.places().root(), plan.survey()::isAtTop));
         small(plan).keySet().forEach(path -> names.add(path.name()));
         return own + names.size();

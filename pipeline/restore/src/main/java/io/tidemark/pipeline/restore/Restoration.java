@@ -29,6 +29,7 @@ import io.tidemark.pipeline.restore.replace.DirectoryCheck;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import io.tidemark.pipeline.restore.request.SourceLost;
+import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.FileChange;
 import io.tidemark.pipeline.restore.tde.PlainFiles;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
@@ -56,6 +57,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@link FileRestorer} writes every file of the backup. {@code pg_control} gets another name for now.
  * <li>Writes the recovery settings, {@code backup_label} and {@code recovery.signal}.
  * <li>Makes the links to tablespaces, and makes every directory durable.
+ * <li>For an instant recovery, {@link DeferredFiles} prepares the filling.
  * <li>Gives {@code pg_control} its name, and removes the markers.
  * </ol>
  *
@@ -78,6 +80,7 @@ final class Restoration {
     private final FileChange.Choice plainFiles;
     private Moves moves = new Moves();
     private final StoppedCluster stopped;
+    private final DeferredFiles deferred;
     /** Null before files are written, and for a cluster that pg_tde does not encrypt. */
     private @Nullable RestoredKeys keys;
     /** What the user should know after the restore. Each step adds to it. */
@@ -93,6 +96,7 @@ final class Restoration {
             Progress progress,
             RangeReading reading,
             OldKeys oldKeys,
+            RestoreCommandLine command,
             Clock clock,
             Scheduler cpu,
             Scheduler files) {
@@ -110,6 +114,7 @@ final class Restoration {
         this.files = files;
         this.reading = reading;
         this.oldKeys = oldKeys;
+        this.deferred = new DeferredFiles(plan, command, clock);
         ManifestLine.Header backup = plan.draft().backup();
         ChunkReader chunks = new ChunkReader(
                 new PackReader(plan.source().objects(), new ReadingTurns(reading.parallel())),
@@ -173,6 +178,7 @@ final class Restoration {
     private List<Note> carryOut() {
         progress.expect(plan.bytes(), plan.steps());
         try {
+            step(DIRECTORIES, deferred::takeBack);
             if (before == null) {
                 step(DIRECTORIES, this::makeRoom);
                 if (plan.start() == DirectoryState.OTHER_BACKUP) {
@@ -180,6 +186,7 @@ final class Restoration {
                 }
             }
             step(DIRECTORIES, this::markDirectories);
+            step(DIRECTORIES, deferred::begin);
             if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
                 step("global/pg_control", () -> remarks.addAll(SERVER.of(stopped.giveUp())));
                 removeExtraFiles();
@@ -196,6 +203,7 @@ final class Restoration {
             step("the timeline history files", () -> directories.add(histories));
             step("the links", directories::makeLinks);
             step(DIRECTORIES, () -> directories.finish(keys));
+            remarks.addAll(SERVER.of(deferred.divert(keys)));
             step("global/pg_control", directories::publish);
             return remarks;
         } catch (SourceLost lost) {

@@ -329,7 +329,8 @@ public final class Restore implements AutoCloseable {
         List<Offer> others = offers;
         Unfinished before = null;
         while (true) {
-            Restoration restoration = new Restoration(plan, before, progress, reading, oldKeys, clock, cpu, files);
+            Restoration restoration =
+                    new Restoration(plan, before, progress, reading, oldKeys, restoreCommand, clock, cpu, files);
             try {
                 remarks.addAll(restoration.run());
                 return new Done(plan, remarks);

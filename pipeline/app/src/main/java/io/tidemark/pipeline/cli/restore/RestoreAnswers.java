@@ -23,6 +23,7 @@ record RestoreAnswers(CommandContext context, RestoreCommand options) implements
         String text = String.valueOf(objection.refusal().getMessage());
         return switch (objection.kind()) {
             case REPOSITORY_NOT_ASKED -> false;
+            case BACKUP_NOT_CLAIMED -> options.instant.withoutClaim;
             case INVALID_DATABASE -> options.allowInvalidDatabase;
             case REPOSITORY_LEFT -> {
                 if (options.despiteNotice) {

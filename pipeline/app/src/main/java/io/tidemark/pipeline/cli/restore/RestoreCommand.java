@@ -19,6 +19,7 @@ import io.tidemark.pipeline.engine.operation.restore.ParentDirectories;
 import io.tidemark.pipeline.engine.operation.restore.RestoreOrder;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.hint.ShownCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "tidemark restore --in-place --dry-run                         the plan only; the server may run",
             "tidemark restore --in-place --time \"2026-11-22 15:00:00+01\"    production, where it was",
+            "tidemark restore --in-place --instant                         open first, and restore the large files behind",
             "tidemark restore --to /srv/pg --time \"2026-11-22 15:00:00+01\" --action promote",
             "tidemark restore --to /srv/pg --before 'delete from shop.orders' --since '2 hours ago'",
             "tidemark restore --to /srv/pg --before 'drop table shop.orders' --start",
@@ -73,6 +75,9 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
     @Mixin
     StartOptions starting = new StartOptions();
+
+    @Mixin
+    InstantOptions instant = new InstantOptions();
 
     @Option(
             names = "--trust-saved",
@@ -166,7 +171,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         if (!takeOver) {
             return restore(context);
         }
-        asked.takeOver(context.workingDirectory());
+        asked.takeOver(context.workingDirectory(), instant);
         starting.start = true;
 
         // Debian's pg_dropcluster removes the parent too.
@@ -192,8 +197,10 @@ public final class RestoreCommand implements Verb, GroupedOptions {
             GuardedRestore.Planned planned = restore.plan(dryRun ? RunMode.DRY_RUN : RunMode.APPLY);
             RestorePlan plan = planned.plan();
             TurningPointText before = planned.point() == null ? null : new TurningPointText(planned.point());
-            TimeEstimate estimate =
-                    TimeEstimate.of(plan, context.clock().instant()).orElse(null);
+            // A rehearsal does not tell how soon an instant recovery opens.
+            TimeEstimate estimate = instant.isAsked
+                    ? null
+                    : TimeEstimate.of(plan, context.clock().instant()).orElse(null);
             if (!dryRun) {
                 announce(context, plan, before, estimate);
                 Optional.ofNullable(planned.oldHost())
@@ -208,6 +215,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                                 report(before),
                                 estimate,
                                 /* executed= */ false,
+                                null,
                                 null,
                                 null,
                                 null,
@@ -228,6 +236,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                 : context.configuration().cluster(asked.become);
         RestoreRequest request = asked.request(context.workingDirectory(), times, replaced.dataDirectory());
         request = request.typedAs(typed(request));
+        starting.start |= instant.isAsked && request.destination().standby() == null;
         ServerStart start = starting.of(context, request, startCommand());
         RootExpectation expected = root == null ? null : expectation(root);
         UndoneStatement statement = asked.before(times);
@@ -243,7 +252,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                     "restore a copy with --to DIR");
         }
         return new RestoreOrder(
-                request,
+                instant.over(request, context, sources.repositories()),
                 sources,
                 statement,
                 leader,
@@ -283,7 +292,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
             @Json.IfPresent @Nullable String start,
             @Json.IfPresent @Nullable Double seconds,
             @Json.IfPresent @Message @Nullable List<String> remarks,
-            @Json.IfPresent ServerStart.@Nullable Started started) {}
+            @Json.IfPresent ServerStart.@Nullable Started started,
+            @Json.IfPresent @Nullable FillingStatus filling) {}
 
     private static TurningPointText.@Nullable Report report(@Nullable TurningPointText before) {
         return before == null ? null : before.report();
@@ -336,6 +346,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         ServerStart.Started started = start == null ? null : StartOptions.run(start, done.plan(), context);
         String command = startCommand().of(done.plan());
         Output report = context.console().report(Weight.GOOD);
+        FillingStatus filling = instant.status(done.plan());
         if (json) {
             context.console()
                     .out()
@@ -347,9 +358,13 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                             command,
                             took.toMillis() / 1000.0,
                             Note.texts(done.remarks()),
-                            started));
+                            started,
+                            filling));
         } else if (started != null) {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
+            if (filling != null) {
+                RestoreText.showFilling(context, filling);
+            }
             if (takeOver) {
                 context.console().report(Weight.NEEDS_A_PERSON).println(adoption(context, done.plan()));
             }

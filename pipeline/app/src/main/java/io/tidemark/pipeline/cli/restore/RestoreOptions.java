@@ -32,6 +32,7 @@ final class RestoreOptions {
                     "The restored server", "same-cluster become with-config config-dir tablespace-map pg-bin port log"),
             new GroupedOptions.Group(
                     "Over an old cluster", "delta wal-from without-old-wal assume-stopped empty-other-databases"),
+            new GroupedOptions.Group("Instant recovery", "instant no-fill without-claim"),
             new GroupedOptions.Group("A standby", "standby primary slot"),
             new GroupedOptions.Group("Disaster recovery", "take-over root trust-saved despite-notice"),
             new GroupedOptions.Group(
@@ -150,8 +151,8 @@ final class RestoreOptions {
                         config(workingDirectory))));
     }
 
-    /** Sets the options that {@code --take-over} stands for. What an interrupted run has restored is used again. */
-    void takeOver(Path workingDirectory) {
+    /** Sets the options that {@code --take-over} stands for. What an interrupted run has restored is used again, unless this one is instant. */
+    void takeOver(Path workingDirectory, InstantOptions instant) {
         if (to == null
                 || inPlace
                 || standby.standby
@@ -163,7 +164,7 @@ final class RestoreOptions {
         }
         sameCluster = true;
         withConfig = true;
-        delta |= OldHost.wasInterrupted(directory(workingDirectory, null));
+        delta |= OldHost.wasInterrupted(directory(workingDirectory, null)) && !instant.isAsked;
     }
 
     private ConfigChoice config(Path workingDirectory) {

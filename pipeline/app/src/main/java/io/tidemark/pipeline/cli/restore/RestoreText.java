@@ -6,6 +6,7 @@ import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.daemon.units.ServerService;
 import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
@@ -14,6 +15,7 @@ import io.tidemark.pipeline.restore.start.TimeEstimate;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +50,11 @@ record RestoreText(boolean verbose) {
         double seconds = Math.max(took.toMillis(), 1) / 1000.0;
         context.console()
                 .report(Weight.GOOD)
-                .println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
-                        + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
+                .println(
+                        plan.request().destination().instant() != null
+                                ? "restored    the small files in " + Amounts.time(took)
+                                : "restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
+                                        + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
         done.remarks().stream()
                 .filter(remark -> verbose || !remark.isRoutine())
                 .map(Note::text)
@@ -64,6 +69,12 @@ record RestoreText(boolean verbose) {
                 + (plan.request().destination().standby() == null ? "recovers to the target:" : "stays a standby:"));
         report.println(Printable.of(
                 "            " + ServerService.of(plan.directory()).start().orElse(command)));
+    }
+
+    static void showFilling(CommandContext context, FillingStatus filling) {
+        Output report = context.console().report(Weight.NEEDS_A_PERSON);
+        Stream.concat(FillingText.lines(filling).stream(), FillingText.forReboot(filling).stream())
+                .forEach(line -> report.println(Printable.of(line)));
     }
 
     /** A server that this command has started belongs to the user's login. */

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.config.RecipientSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.engine.operation.filling.FillingOperation;
 import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.engine.text.Printable;
@@ -101,6 +102,14 @@ final class Adoption {
         admitThisHost(reachable);
         AdoptedInstallation taken = installation(trust);
         taken.write();
+        // The filling of an instant recovery must not depend on the recovery key, which goes back to its safe.
+        FillingOperation.configure(
+                from.server().dataDirectory(),
+                List.of(
+                        "--config",
+                        from.file().toString(),
+                        "--cluster",
+                        with(taken, List.of()).cluster().name()));
         // The daemon of the restore has the settings of the sheet, and the recovery key in its memory.
         new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files()).stopInBackground();
         ExitCode end;

@@ -38,6 +38,7 @@ import io.tidemark.pipeline.extras.setup.PatroniSettings;
 import io.tidemark.pipeline.extras.setup.WritablePlace;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
@@ -359,7 +360,12 @@ final class SetupSteps {
             line("next", "fix what has failed, and run " + command(backup.command) + " again");
             return checked;
         }
-        if (!hasBackup) {
+        if (!hasBackup && new FillingDirectory(server.dataDirectory()).exists()) {
+            line(
+                    "next",
+                    command(ShownCommand.of("filling", "--wait")) + " && " + command(ShownCommand.of("backup"))
+                            + "    # no backup can be taken until the filling has ended");
+        } else if (!hasBackup) {
             out.println();
             (backup == Backup.ADOPTING ? BackupCommand.keepingAll() : new BackupCommand())
                     .run(with(context, context.effective().file(), List.of("backup.checkpoint=fast")));

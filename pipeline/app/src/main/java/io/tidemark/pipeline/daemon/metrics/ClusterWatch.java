@@ -8,6 +8,7 @@ import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.sinks.DiskSpace;
 import io.tidemark.sinks.ObjectStore;
@@ -46,6 +47,9 @@ final class ClusterWatch {
     private final ClusterCounts counts;
     private final WalFigures wal;
     private final @Nullable Survey<WalDirectory> directory;
+    /** It is read together with the directory. */
+    private volatile @Nullable FillingStatus filling;
+
     private final Clock clock;
     private final List<Watched> repositories = new ArrayList<>();
 
@@ -82,7 +86,10 @@ final class ClusterWatch {
                 ? null
                 : new Survey<>(
                         Mono.fromCallable(() -> WalDirectory.read(data))
-                                .doOnNext(found -> wal.add(clock.instant(), found))
+                                .doOnNext(found -> {
+                                    wal.add(clock.instant(), found);
+                                    filling = FillingStatus.of(data);
+                                })
                                 .subscribeOn(files),
                         OFTEN,
                         clock);
@@ -169,7 +176,7 @@ final class ClusterWatch {
         Survey.Answer<Observation.Unstored> commits = unstored.last();
         return new Standing.Cluster(
                 cluster.settings(),
-                wal.standing(found),
+                wal.standing(found, filling),
                 counts.failures(),
                 counts.fetched(),
                 schedule,

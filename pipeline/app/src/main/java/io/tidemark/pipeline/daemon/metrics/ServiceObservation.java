@@ -69,7 +69,7 @@ final class ServiceObservation {
                 Observation.Observer.SERVICE,
                 cluster.settings(),
                 standing.at(),
-                Observation.Wal.in(wal.problem() == null ? wal.directory() : null),
+                Observation.Wal.in(wal.problem() == null ? wal.directory() : null, wal.filling()),
                 cluster.repositories().stream()
                         .map(Standing.Repository::observed)
                         .toList(),

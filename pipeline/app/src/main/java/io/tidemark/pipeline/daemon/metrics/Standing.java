@@ -13,6 +13,7 @@ import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Duration;
 import java.time.Instant;
@@ -130,12 +131,14 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param problem why it cannot be read; null if it can
      * @param writtenBytes how much WAL the server has finished since the process began to count
      * @param bytesPerSecond how fast the server writes WAL; null until this is known
+     * @param filling that of the same data directory; null if it has not been read yet
      */
     public record Wal(
             @Nullable WalDirectory directory,
             @Nullable String problem,
             long writtenBytes,
-            @Nullable Double bytesPerSecond) {
+            @Nullable Double bytesPerSecond,
+            @Nullable FillingStatus filling) {
 
         /**
          * Returns how long the disk would last if nothing were archived any more. Empty if the server writes nothing, or this

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Instant;
 import java.util.OptionalDouble;
@@ -23,9 +24,13 @@ final class WalFigures {
         rate.add(now, writtenBytes);
     }
 
-    synchronized Standing.Wal standing(Survey.Answer<WalDirectory> found) {
+    synchronized Standing.Wal standing(Survey.Answer<WalDirectory> found, @Nullable FillingStatus filling) {
         OptionalDouble perSecond = rate.perSecond();
         return new Standing.Wal(
-                found.answer(), found.problem(), writtenBytes, perSecond.isPresent() ? perSecond.getAsDouble() : null);
+                found.answer(),
+                found.problem(),
+                writtenBytes,
+                perSecond.isPresent() ? perSecond.getAsDouble() : null,
+                filling);
     }
 }

@@ -30,6 +30,7 @@ import io.tidemark.pipeline.check.replication.StandbyProbe;
 import io.tidemark.pipeline.check.replication.SynchronousProbe;
 import io.tidemark.pipeline.check.server.ConnectionProbe;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
+import io.tidemark.pipeline.check.server.FillingProbe;
 import io.tidemark.pipeline.check.server.ReplicationProbe;
 import io.tidemark.pipeline.check.server.RoundTripProbe;
 import io.tidemark.pipeline.check.server.ServerAccess;
@@ -204,6 +205,7 @@ public final class CheckOperation {
                         .examine(report));
         Path dataDirectory = cluster.dataDirectory();
         if (dataDirectory != null) {
+            run.add(FillingProbe.NAME, new FillingProbe(state.access(), dataDirectory));
             run.add(
                     PromotionProbe.NAME,
                     new PromotionProbe(

@@ -302,7 +302,7 @@ public final class RestoreOperation implements AutoCloseable {
     }
 
     /** @param root in hex, if one was accepted that is not in the configuration; otherwise null */
-    static List<String> options(List<String> configuration, String cluster, @Nullable String root) {
+    public static List<String> options(List<String> configuration, String cluster, @Nullable String root) {
         List<String> options = new ArrayList<>(configuration);
         if (root != null) {
             options.add("--set");
@@ -327,11 +327,14 @@ public final class RestoreOperation implements AutoCloseable {
                 cluster.dataDirectory());
     }
 
-    private static RangeReading reading(Configuration configuration) {
+    public static long memoryBytes(Configuration configuration) {
+        return Math.min(
+                configuration.limits().memoryBytes(), Runtime.getRuntime().maxMemory());
+    }
+
+    public static RangeReading reading(Configuration configuration) {
         return RangeReading.within(
-                Math.min(
-                        configuration.limits().memoryBytes(),
-                        Runtime.getRuntime().maxMemory()),
+                memoryBytes(configuration),
                 configuration.restore().rangeBytes(),
                 configuration.restore().parallel());
     }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,10 @@ record ServerPlace(Site site, ClusterSettings cluster) {
                 ? server.dataDirectory().orElse(null)
                 : configured;
         Path directory = candidate != null && server.isAt(candidate) ? candidate : null;
+        // A server on another host fails the backup itself, at a file of the filling that it cannot read.
+        if (directory != null) {
+            new FillingDirectory(directory).requireEndedForBackup();
+        }
         boolean hasKeys = directory != null && Files.isReadable(directory.resolve(TdeFiles.DIRECTORY));
         return new OnlineBackup.Site(node(server), directory, hasKeys ? directory : null, cluster.configFiles());
     }

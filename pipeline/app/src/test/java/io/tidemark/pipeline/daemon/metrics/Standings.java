@@ -70,7 +70,7 @@ final class Standings {
                 WalProtection.NOT_WANTED);
         Standing.Cluster cluster = new Standing.Cluster(
                 new ClusterSettings("main", null, null, null, null),
-                new Standing.Wal(directory, null, 160 << 20, 1048576.0),
+                new Standing.Wal(directory, null, 160 << 20, 1048576.0, null),
                 Map.of("store", 2L),
                 12,
                 SCHEDULE,

@@ -155,7 +155,7 @@ final class CourierTest {
                 0,
                 List.of(new Standing.Cluster(
                         PROD,
-                        new Standing.Wal(wal, null, 0, null),
+                        new Standing.Wal(wal, null, 0, null, null),
                         Map.of(),
                         0,
                         schedule,

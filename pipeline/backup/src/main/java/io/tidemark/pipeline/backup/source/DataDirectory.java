@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.wal.KnownPostgres;
@@ -52,6 +53,7 @@ public record DataDirectory(
         Path root = directory.toRealPath();
         int postgres = majorVersion(root);
         KnownPostgres.requireForBackup(root.toString(), postgres);
+        new FillingDirectory(root).requireEndedForBackup();
         requireStopped(root);
         PgControl control = readControl(root);
         requireVersionsAgree(root, postgres, control);

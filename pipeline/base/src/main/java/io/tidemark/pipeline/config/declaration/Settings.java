@@ -294,6 +294,15 @@ public final class Settings {
                     + " fewer and smaller ones if limits.memory is not enough.",
             "16");
 
+    public static final Setting<Long> RESTORE_INSTANT_ABOVE = new Setting<>(
+            "restore.instant-above",
+            new SettingType.Size("8KiB", "1GiB"),
+            "1MiB",
+            Disclosure.OPEN,
+            "An instant recovery starts the server without the relation files above this size. Lower it if the cluster has very many"
+                    + " smaller ones.",
+            "128KiB");
+
     /** All settings, in the order in which the documentation shows them. */
     public static final List<Setting<?>> ALL = all(List.of(
             DEFAULT_CLUSTER,
@@ -327,7 +336,8 @@ public final class Settings {
             BACKUP_CHANGES,
             BACKUP_FORMAT,
             RESTORE_RANGE_SIZE,
-            RESTORE_PARALLEL));
+            RESTORE_PARALLEL,
+            RESTORE_INSTANT_ABOVE));
 
     private Settings() {}
 

@@ -92,7 +92,9 @@ final class ConfigurationBuilder {
                         values.required(Settings.BACKUP_CHANGES),
                         values.required(Settings.BACKUP_FORMAT)),
                 new RestoreSettings(
-                        values.required(Settings.RESTORE_RANGE_SIZE), values.required(Settings.RESTORE_PARALLEL)),
+                        values.required(Settings.RESTORE_RANGE_SIZE),
+                        values.required(Settings.RESTORE_PARALLEL),
+                        values.required(Settings.RESTORE_INSTANT_ABOVE)),
                 new Limits(
                         values.required(LimitSettings.MEMORY),
                         values.required(LimitSettings.WORKERS),

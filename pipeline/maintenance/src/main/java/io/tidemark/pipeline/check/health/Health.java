@@ -54,6 +54,7 @@ public final class Health {
         Health health = new Health(seen);
         health.judgeArchiver(seen.wal());
         Optional.ofNullable(seen.wal().directory()).ifPresent(health::judge);
+        Optional.ofNullable(seen.wal().filling()).ifPresent(new FillingHealth(health.found)::judge);
         seen.reported().forEach(health::judge);
         new Objectives(seen, health.found).judge();
         health.found.otherwise(

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.postgres.ArchiverState;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -34,13 +35,17 @@ public record Observation(
         SERVICE
     }
 
-    /** @param waiting as the server or the directory has it */
+    /**
+     * @param waiting as the server or the directory has it
+     * @param filling that of the same data directory
+     */
     public record Wal(
             @Nullable WalDirectory directory,
             @Nullable WaitingWal waiting,
-            @Nullable ArchiverState archiver) {
-        public static Wal in(@Nullable WalDirectory directory) {
-            return new Wal(directory, directory == null ? null : directory.waiting(), null);
+            @Nullable ArchiverState archiver,
+            @Nullable FillingStatus filling) {
+        public static Wal in(@Nullable WalDirectory directory, @Nullable FillingStatus filling) {
+            return new Wal(directory, directory == null ? null : directory.waiting(), null, filling);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.expiry.RemovalDecision;
@@ -14,8 +13,10 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.retention.Objection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Marks one backup for removal, and decides the removal. Each step is one put, so if two processes try at once, one of them decides. */
 record BackupRemoval(Repository repository, SystemIdentifier system, BackupLabel label, MarkWriter writer) {
@@ -24,9 +25,13 @@ record BackupRemoval(Repository repository, SystemIdentifier system, BackupLabel
         return await(RemovalMarks.of(repository.objects(), system, label));
     }
 
-    boolean isHeld() {
-        return awaitOptional(repository.store().stat(ObjectNames.hold(system, label)))
-                .isPresent();
+    /** Asks the store whether a person holds the backup now, or an instant recovery claims it. */
+    Optional<Objection> keeper() {
+        RemovalMarks marks = RemovalMarks.holdsOf(repository.objects(), system, label);
+        if (marks.isHeld(label)) {
+            return Optional.of(Objection.HELD);
+        }
+        return marks.isClaimed(label) ? Optional.of(Objection.CLAIMED) : Optional.empty();
     }
 
     /**
@@ -47,7 +52,7 @@ record BackupRemoval(Repository repository, SystemIdentifier system, BackupLabel
                 ObjectNames.tombstone(system, label, round),
                 "tombstone",
                 new Tombstone(label, round, now, now.plus(grace), reason).write());
-        if (isHeld()) {
+        if (keeper().isPresent()) {
             decide(round, Verdict.UNDO);
         }
         return state();

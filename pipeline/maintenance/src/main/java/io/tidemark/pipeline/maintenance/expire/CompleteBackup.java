@@ -35,7 +35,8 @@ record CompleteBackup(Inventory system, Backup backup, Header header) {
     }
 
     DatedBackup dated() {
-        return DatedBackup.of(header, backup.held());
+        DatedBackup dated = DatedBackup.of(header, backup.held());
+        return backup.claimed() ? dated.withClaim() : dated;
     }
 
     boolean isExpiredByLabel() {

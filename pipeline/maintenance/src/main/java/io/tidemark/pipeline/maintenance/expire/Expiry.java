@@ -220,9 +220,10 @@ public final class Expiry {
     private Outcome remove(CompleteBackup backup, Tombstone tombstone, Instant over) {
         backup.confirm();
         UnfinishedBackups running = Sweep.running(backup.system(), over);
-        if (removal(backup).isHeld()) {
-            return decide(backup, tombstone, Verdict.UNDO, List.of(Objection.HELD.text()))
-                    .because(Objection.HELD);
+        Objection keeper = removal(backup).keeper().orElse(null);
+        if (keeper != null) {
+            return decide(backup, tombstone, Verdict.UNDO, List.of(keeper.text()))
+                    .because(keeper);
         }
         BackupLabel user = running.userOf(backup.label());
         return user == null

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.maintenance.expire.Claims;
 import io.tidemark.pipeline.maintenance.retention.RepositoryLoss;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
@@ -22,8 +23,10 @@ final class OtherSources {
     private final List<RefusedForSafety> behind = new ArrayList<>();
 
     OtherSources(Repository source, Map<String, Mono<Repository>> others) {
+        Claims.refusalToGiveUp(source).ifPresent(behind::add);
         others.forEach((name, opening) -> {
             try (Repository other = await(opening)) {
+                Claims.refusalToGiveUp(other).ifPresent(behind::add);
                 List<RepositoryLoss> losses = RepositoryLoss.without(other, List.of(source));
                 first(losses, RepositoryLoss.Kind.EXPIRED)
                         .ifPresent(what -> differences.add(other + " keeps history that has expired in \""
@@ -62,7 +65,7 @@ final class OtherSources {
         return differences;
     }
 
-    /** Refuses a source that lacks what {@code copy} would bring it. That is certain only while nothing is written. */
+    /** Refuses a source that lacks what {@code copy} would bring it, which is certain only while nothing is written. Also refuses while an instant recovery reads an old repository. */
     void requireNotBehind() {
         if (!behind.isEmpty()) {
             throw behind.get(0);

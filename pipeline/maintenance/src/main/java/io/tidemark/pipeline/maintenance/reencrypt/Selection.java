@@ -50,7 +50,7 @@ final class Selection {
         STREAMED,
         /** Decisions and records, which may still change. They wait for the last pass too. */
         RECORD,
-        /** Made anew, or a cache. */
+        /** Made anew, a cache, or only about the old repository. */
         NOT_AS_IT_IS;
 
         static Part of(CatalogName name) {
@@ -68,7 +68,7 @@ final class Selection {
                         EXPIRED_WAL,
                         REHEARSAL,
                         VERIFIED -> RECORD;
-                case MARKER, GENERATION, PACK, MANIFEST, DAMAGE, INDEX -> NOT_AS_IT_IS;
+                case MARKER, GENERATION, PACK, MANIFEST, DAMAGE, INDEX, CLAIM -> NOT_AS_IT_IS;
             };
         }
     }

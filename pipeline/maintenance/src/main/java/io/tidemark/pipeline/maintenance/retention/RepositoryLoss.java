@@ -41,7 +41,9 @@ public record RepositoryLoss(Kind kind, String what) {
         /** The retention rules of another repository have removed it there. */
         EXPIRED,
         /** It cannot be restored or copied as it is, but somebody may still repair it. */
-        DAMAGED
+        DAMAGED,
+        /** An instant recovery still reads it, and has no claim in another repository. */
+        CLAIMED
     }
 
     /** The positions from the end of a backup to the first gap after it. */
@@ -142,7 +144,10 @@ public record RepositoryLoss(Kind kind, String what) {
                     .flatMap(other -> other.backups().stream())
                     .filter(one -> one.isKept() && one.label().equals(backup.label()))
                     .toList();
-            if (backup.isKept() && backup.held() && copies.stream().noneMatch(RootInfo.Backup::held)) {
+            if (backup.claimed() && copies.stream().noneMatch(RootInfo.Backup::claimed)) {
+                losses.add(new RepositoryLoss(
+                        Kind.CLAIMED, "backup " + backup.label() + ", which an instant recovery still reads"));
+            } else if (backup.isKept() && backup.held() && copies.stream().noneMatch(RootInfo.Backup::held)) {
                 losses.add(
                         new RepositoryLoss(ofBackup(backup.label(), others), "the hold on backup " + backup.label()));
             } else if (copies.isEmpty()

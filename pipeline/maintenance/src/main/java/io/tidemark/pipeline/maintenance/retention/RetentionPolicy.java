@@ -101,7 +101,10 @@ public final class RetentionPolicy {
         }
         for (DatedBackup backup : backups) {
             if (backup.held()) {
-                reasons.add(backup, "it is held");
+                reasons.add(backup, Objection.HELD.text());
+            }
+            if (backup.claimed()) {
+                reasons.add(backup, Objection.CLAIMED.text());
             }
             if (reasons.keep(backup)) {
                 wal.addAll(ownWal(backup, timelines));

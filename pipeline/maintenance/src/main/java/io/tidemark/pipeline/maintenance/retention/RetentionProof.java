@@ -129,6 +129,9 @@ public final class RetentionProof {
         if (unwanted.held()) {
             return Optional.of(Objection.HELD);
         }
+        if (unwanted.claimed()) {
+            return Optional.of(Objection.CLAIMED);
+        }
         if (newestSound(others, other -> other.system().equals(latest == null ? unwanted.system() : latest.system()))
                 .isEmpty()) {
             return Optional.of(Objection.LAST_SOUND_BACKUP);

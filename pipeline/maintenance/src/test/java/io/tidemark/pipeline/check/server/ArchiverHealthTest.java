@@ -27,7 +27,8 @@ final class ArchiverHealthTest {
 
     private static Finding judged(ArchiverState archiver, long files, Duration age, long freeBytes) {
         WaitingWal waiting = new WaitingWal(files, files * SEGMENT, files == 0 ? null : NOW.minus(age));
-        return judged(new Observation.Wal(new WalDirectory(waiting, freeBytes, freeBytes, null), waiting, archiver));
+        return judged(
+                new Observation.Wal(new WalDirectory(waiting, freeBytes, freeBytes, null), waiting, archiver, null));
     }
 
     private static Finding judged(Observation.Wal wal) {
@@ -102,6 +103,6 @@ final class ArchiverHealthTest {
             assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
             assertThat(finding.text()).startsWith("40 files wait to be archived (640.0 MiB), the oldest for 2 h");
         });
-        assertThat(judged(Observation.Wal.in(null)).verdict()).isEqualTo(Verdict.SKIPPED);
+        assertThat(judged(Observation.Wal.in(null, null)).verdict()).isEqualTo(Verdict.SKIPPED);
     }
 }

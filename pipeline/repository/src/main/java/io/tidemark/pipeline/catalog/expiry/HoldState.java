@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ClaimName;
 import io.tidemark.pipeline.catalog.layout.HoldChange;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -37,7 +38,7 @@ public record HoldState(boolean held, long decided, List<StoredObject> objects) 
         for (StoredObject object : awaitList(
                 repository.store().list(ObjectNames.hold(system, label).value()))) {
             CatalogName name = ObjectNames.parse(object.name()).orElse(null);
-            if (name == null) {
+            if (name == null || name instanceof ClaimName) {
                 continue;
             }
             held |= name instanceof CatalogName.Hold;

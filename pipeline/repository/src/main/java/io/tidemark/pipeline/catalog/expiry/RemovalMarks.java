@@ -1,17 +1,21 @@
 package io.tidemark.pipeline.catalog.expiry;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ClaimName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.sinks.ObjectName;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,6 +31,7 @@ public final class RemovalMarks {
     private final SealedObjects objects;
     private final SystemIdentifier system;
     private final Set<BackupLabel> held = new HashSet<>();
+    private final Set<ClaimName> claims = new HashSet<>();
     private final TreeMap<BackupLabel, Integer> rounds = new TreeMap<>();
     private final Set<CatalogName.TombstoneDecision> decisions = new HashSet<>();
 
@@ -69,10 +74,18 @@ public final class RemovalMarks {
                 .flatMap(marks -> marks.of(label));
     }
 
+    /** Lists the hold and the claims of one backup, and no other marks. */
+    public static RemovalMarks holdsOf(SealedObjects objects, SystemIdentifier system, BackupLabel label) {
+        return await(objects.names(ObjectNames.holdPrefix(system) + label)
+                .collect(() -> new RemovalMarks(objects, system), RemovalMarks::add));
+    }
+
     private void add(ObjectName object) {
         CatalogName name = ObjectNames.parse(object).orElse(null);
         if (name instanceof CatalogName.Hold hold) {
             held.add(hold.label());
+        } else if (name instanceof ClaimName claim) {
+            claims.add(claim);
         } else if (name instanceof CatalogName.Tombstone tombstone) {
             rounds.merge(tombstone.label(), tombstone.round(), Math::max);
         } else if (name instanceof CatalogName.TombstoneDecision decision) {
@@ -90,6 +103,19 @@ public final class RemovalMarks {
                                 objects, ObjectNames.tombstoneDecision(system, label, round), RemovalDecision::read)
                         .map(decision -> decision.verdict() == RemovalDecision.Verdict.UNDO)
                         .onErrorReturn(Unreadable::isAboutOneObject, true);
+    }
+
+    /** Returns the claims of instant recoveries that have not ended, ordered by their names. */
+    public List<ClaimName> claims() {
+        return claims.stream()
+                .filter(claim -> !claims.contains(claim.with(ClaimName.Part.END)))
+                .sorted(Comparator.comparing(ClaimName::label).thenComparing(ClaimName::id))
+                .toList();
+    }
+
+    /** Whether an instant recovery still reads the backup. */
+    public boolean isClaimed(BackupLabel label) {
+        return claims().stream().anyMatch(claim -> claim.label().equals(label));
     }
 
     /** Whether a person wants the backup to be kept for ever. */

@@ -109,6 +109,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
             long packs,
             @Nullable Tombstone expiring,
             boolean held,
+            boolean claimed,
             boolean onlyLendsPacks) {
         /** Whether an incremental backup may build on this one: it is complete and not being removed. */
         public boolean isKept() {
@@ -117,7 +118,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
 
         Backup with(
                 State found, ManifestLine.@Nullable Header first, @Nullable String why, @Nullable Tombstone tombstone) {
-            return new Backup(label, first, found, why, storedBytes, packs, tombstone, held, onlyLendsPacks);
+            return new Backup(label, first, found, why, storedBytes, packs, tombstone, held, claimed, onlyLendsPacks);
         }
     }
 

@@ -101,6 +101,7 @@ final class StoredBackups {
                 stored.packs(),
                 null,
                 removals.isHeld(label),
+                removals.isClaimed(label),
                 !stored.hasManifest() && !announced.contains(label));
         if (!stored.hasManifest()) {
             return removals.exists(label)

@@ -65,6 +65,7 @@ public sealed interface CatalogName {
         TOMBSTONE_DECISION,
         HOLD,
         HOLD_CHANGE,
+        CLAIM,
         TIMELINE_MARK,
         EXPIRED_WAL,
         REHEARSAL,
@@ -350,7 +351,7 @@ public sealed interface CatalogName {
         }
     }
 
-    /** The names that have files of their own: {@link StreamPiece}, {@link TimelineMark}, {@link HoldChange} and {@link ProofName}. */
+    /** The names that have files of their own: {@link StreamPiece}, {@link TimelineMark}, {@link HoldChange}, {@link ClaimName} and {@link ProofName}. */
     non-sealed interface Decision extends CatalogName {}
 
     /** The list of expired WAL. The one with the highest number is valid. */

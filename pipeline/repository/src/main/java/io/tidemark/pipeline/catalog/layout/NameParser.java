@@ -148,10 +148,14 @@ final class NameParser {
 
     private static CatalogName hold(SystemIdentifier system, String last) {
         int dot = last.indexOf('.');
-        return dot < 0
-                ? new CatalogName.Hold(system, new BackupLabel(last))
-                : new HoldChange(
-                        system, new BackupLabel(last.substring(0, dot)), Long.parseLong(last.substring(dot + 1)));
+        if (dot < 0) {
+            return new CatalogName.Hold(system, new BackupLabel(last));
+        }
+        BackupLabel label = new BackupLabel(last.substring(0, dot));
+        String rest = last.substring(dot + 1);
+        return rest.startsWith(ClaimName.FILLING)
+                ? ClaimName.parse(system, label, rest.substring(ClaimName.FILLING.length()))
+                : new HoldChange(system, label, Long.parseLong(rest));
     }
 
     private static Optional<CatalogName> tombstone(SystemIdentifier system, String last) {

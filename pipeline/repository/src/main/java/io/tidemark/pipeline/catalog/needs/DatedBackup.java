@@ -15,6 +15,7 @@ import java.util.Comparator;
  * @param stop a restore must read the WAL up to here before the copy is consistent
  * @param stopped when the backup ended, by the server's clock. This is the earliest moment that can be recovered from it
  * @param held whether a user holds it
+ * @param claimed whether an instant recovery reads it
  */
 public record DatedBackup(
         BackupLabel label,
@@ -23,7 +24,8 @@ public record DatedBackup(
         Lsn redo,
         Lsn stop,
         Instant stopped,
-        boolean held) {
+        boolean held,
+        boolean claimed) {
     /** Sorts by time. Backups with the same time are sorted by their position in the WAL. */
     public static final Comparator<DatedBackup> BY_TIME = Comparator.comparing(DatedBackup::stopped)
             .thenComparing(DatedBackup::timeline)
@@ -34,6 +36,22 @@ public record DatedBackup(
     public static final Comparator<DatedBackup> BY_WAL = Comparator.comparing(DatedBackup::timeline)
             .thenComparing(DatedBackup::stop)
             .thenComparing(DatedBackup::label);
+
+    /** A backup that no instant recovery reads. */
+    public DatedBackup(
+            BackupLabel label,
+            SystemIdentifier system,
+            TimelineId timeline,
+            Lsn redo,
+            Lsn stop,
+            Instant stopped,
+            boolean held) {
+        this(label, system, timeline, redo, stop, stopped, held, /* claimed= */ false);
+    }
+
+    public DatedBackup withClaim() {
+        return new DatedBackup(label, system, timeline, redo, stop, stopped, held, /* claimed= */ true);
+    }
 
     /** Takes the facts from the first line of the manifest. */
     public static DatedBackup of(ManifestLine.Header header, boolean held) {

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.SealStage;
+import io.tidemark.pipeline.stage.UnsealStage;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectMissing;
@@ -180,6 +181,17 @@ public final class SealedObjects {
         ByteBuffer text = StandardCharsets.US_ASCII.encode(foreign.ours().sha256() + ":" + attempt);
         return ObjectNames.again(
                 foreign.name(), keys.derivations().newNameDigest().update(text).first16Hex());
+    }
+
+    /** Encrypts bytes under the repository's keyset, for a file that is kept outside of the repository. The array is lent. */
+    public Mono<byte[]> encrypted(ObjectName name, byte[] plain) {
+        return Mono.defer(() -> Buffers.bytes(seal(name).apply(Buffers.of(plain))));
+    }
+
+    /** Decrypts what {@link #encrypted} has made under this name. The caller wipes the result. */
+    public Mono<byte[]> decrypted(ObjectName name, byte[] encrypted) {
+        return Mono.defer(() -> Buffers.bytes(
+                new UnsealStage(keys.keyset().newestFirst(), reading.context(name), cpu).apply(Buffers.of(encrypted))));
     }
 
     private SealStage seal(ObjectName name) {

@@ -4,13 +4,10 @@ import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The data directories that {@code restore --become} has replaced. A timer repeats that command, so only the last one is kept. A cluster that
@@ -62,23 +59,9 @@ public final class EarlierCopies {
     private static void remove(Path cluster) throws IOException {
         for (Path linked : RenamedCluster.linkedFrom(cluster).values()) {
             if (RenamedCluster.isSetAside(linked)) {
-                removeTree(linked, linked.resolve(MARK));
+                DirectoryTree.remove(linked, linked.resolve(MARK));
             }
         }
-        removeTree(cluster, cluster.resolve(MARK));
-    }
-
-    /** Follows no link. */
-    private static void removeTree(Path entry, Path last) throws IOException {
-        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-            List<Path> inside;
-            try (Stream<Path> entries = Files.list(entry)) {
-                inside = entries.sorted(Comparator.comparing(last::equals)).toList();
-            }
-            for (Path one : inside) {
-                removeTree(one, last);
-            }
-        }
-        Files.delete(entry);
+        DirectoryTree.remove(cluster, cluster.resolve(MARK));
     }
 }

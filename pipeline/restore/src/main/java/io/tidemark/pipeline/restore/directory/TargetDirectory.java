@@ -4,6 +4,8 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.filling.FillingDirectory;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ServerSigns;
@@ -70,6 +72,7 @@ public final class TargetDirectory {
         }
         Optional<RestoreMarker> marker = RestoreMarker.in(directory);
         if (marker.isEmpty()) {
+            requireNoFilling(directory);
             throw new RefusedForSafety(
                     "'" + directory + "' is not empty: it has '" + entry.get() + "'",
                     "restore into a new directory, or move what is there away");
@@ -83,6 +86,16 @@ public final class TargetDirectory {
                     "run it again with the same options, " + begun(marker.get().onto()));
         }
         return marker.get().isOf(ours) ? DirectoryState.INTERRUPTED : DirectoryState.OTHER_BACKUP;
+    }
+
+    private static void requireNoFilling(Path directory) {
+        if (new FillingDirectory(directory).exists()) {
+            throw new RefusedForSafety(
+                    "'" + directory + "' holds an instant recovery whose filling has not ended",
+                    ShownCommand.of("filling", "--continue", directory) + " goes on with it, and "
+                            + ShownCommand.of("filling", "--discard", directory)
+                            + " removes a copy. Production is replaced by a restore with --in-place");
+        }
     }
 
     private static String begun(Destination.Onto onto) {
@@ -109,6 +122,7 @@ public final class TargetDirectory {
             return startIn(directory, ours, before);
         }
         requireNoServer(directory, old);
+        requireNoFilling(directory);
         requireOwner(directory, directory);
         if (Files.exists(directory.resolve(PgControl.PATH), LinkOption.NOFOLLOW_LINKS)) {
             requireSystem(directory, system);

@@ -163,6 +163,11 @@ public record Draft(
         return new CatalogReader(source).manifest(system.system(), backup().label());
     }
 
+    /** Returns how much WAL recovery replays, at most. */
+    public long replayedBytes() {
+        return Math.max(0, stop().position().orElse(until()).distanceFrom(backup().redo()));
+    }
+
     public Header backup() {
         return choice.backup();
     }

@@ -11,15 +11,13 @@ import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Extent;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
-import io.tidemark.pipeline.catalog.manifest.LayoutLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.PageList;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.restore.files.FileParts.Part;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import io.tidemark.pipeline.restore.request.SourceLost;
 import io.tidemark.pipeline.restore.tde.FileChange;
@@ -117,6 +115,17 @@ public final class FileRestorer {
     }
 
     /**
+     * Passes some parts of a relation's file to a sink, through the same stages as {@link #restore}. Fails with the errors of the repository, and
+     * with {@link UncheckedIOException} for those of the sink.
+     */
+    public Mono<Void> deliver(StoredFile file, FileParts parts, FileChange.Choice changes, PageSink into) {
+        return Mono.usingWhen(
+                changes.changeOf(file, parts.zeros(), Flux::empty),
+                change -> write(file, parts, change, into),
+                change -> Mono.fromRunnable(change::close));
+    }
+
+    /**
      * Restores small relation files as a whole, whatever is on the disk. Each step is done for all of them at once, because a change
      * of the thread costs more than the work on such a file.
      */
@@ -146,10 +155,10 @@ public final class FileRestorer {
     /** A small file while it is put together in memory. */
     private static final class Assembly {
         private final StoredFile file;
-        private final Parts parts;
+        private final FileParts parts;
         private final byte[] content;
 
-        Assembly(StoredFile file, Parts parts) {
+        Assembly(StoredFile file, FileParts parts) {
             this.file = file;
             this.parts = parts;
             this.content = new byte[Math.toIntExact(file.size())];
@@ -160,7 +169,10 @@ public final class FileRestorer {
         List<Assembly> all = new ArrayList<>(batch.size());
         for (PlacedFile one : batch) {
             all.add(new Assembly(
-                    one.file(), one.file().layout() == null ? NO_PARTS : parts(one.file(), layouts.next())));
+                    one.file(),
+                    one.file().layout() == null
+                            ? FileParts.NONE
+                            : FileParts.of(one.file(), layouts.next(), blockSize)));
         }
         return all;
     }
@@ -220,7 +232,7 @@ public final class FileRestorer {
     }
 
     /** Emits the content up to the first chunk of zeros. Called only for files whose chunks lie in order. */
-    private Flux<ByteBuf> beginning(Parts parts) {
+    private Flux<ByteBuf> beginning(FileParts parts) {
         return Flux.fromIterable(parts.list())
                 .map(Part::chunk)
                 .takeWhile(chunk -> chunk instanceof LayoutChunk.Stored)
@@ -240,77 +252,33 @@ public final class FileRestorer {
         void run() throws IOException;
     }
 
-    /** One chunk and all places in the file where its bytes go. */
-    private record Part(LayoutChunk chunk, List<Extent> extents) {}
-
-    /**
-     * What a file consists of.
-     *
-     * @param pages the digests that the chunks' pages must have; empty if they are not compared
-     * @param zeros the pages that the file had as plain zeros
-     * @param known the digests of all pages if the backup has them, otherwise empty
-     */
-    private record Parts(List<Part> list, PageList pages, List<PageSpan> zeros, PageList known) {}
-
-    private static final PageList NOT_COMPARED = PageList.EMPTY;
-    private static final Parts NO_PARTS = new Parts(List.of(), NOT_COMPARED, List.of(), NOT_COMPARED);
-
-    private Mono<Parts> parts(StoredFile file) {
+    /** Reads the layout of a file. Fails with the errors of the repository. */
+    public Mono<FileParts> parts(StoredFile file) {
         ChunkReference layout = file.layout();
         if (layout == null) {
             done(0);
-            return Mono.just(NO_PARTS);
+            return Mono.just(FileParts.NONE);
         }
-        return chunks.read(layout).map(line -> parts(file, line));
-    }
-
-    private Parts parts(StoredFile file, byte[] line) {
-        try {
-            Layout layout = LayoutLine.read(line);
-            Map<LayoutChunk, List<Extent>> byChunk = new LinkedHashMap<>();
-            for (Extent extent : layout.extents(file.size(), blockSize)) {
-                byChunk.computeIfAbsent(extent.chunk(), chunk -> new ArrayList<>())
-                        .add(extent);
-            }
-            List<Part> parts = new ArrayList<>(byChunk.size());
-            byChunk.forEach((chunk, extents) -> parts.add(new Part(chunk, extents)));
-            // Chunks in order are at the right place by their seal. A map, which puts pages of several backups
-            // together, could be wrong, so the pages are compared.
-            PageList known = layout.pages() == null ? NOT_COMPARED : layout.pages();
-            return new Parts(parts, layout.map().isEmpty() ? NOT_COMPARED : known, layout.zeros(), known);
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new IntegrityFailed("layout of '" + file.path() + "': " + e.getMessage(), e);
-        }
+        return chunks.read(layout).map(line -> FileParts.of(file, line, blockSize));
     }
 
     /**
      * Returns the parts that are not on the disk yet.
      */
-    private Mono<Parts> missing(Parts parts, FileChange change, SafeDirectory.OpenFile there) {
+    private Mono<FileParts> missing(FileParts parts, FileChange change, SafeDirectory.OpenFile there) {
         FileChange.PageComparison comparison = change.comparison();
         if ((change != FileChange.NONE && comparison == null)
                 || there.found() == 0
                 || parts.known().size() == 0) {
             return Mono.just(parts);
         }
-        return present.of(there, parts.known(), comparison).map(pages -> without(parts, pages));
+        return present.of(there, parts.known(), comparison).map(pages -> {
+            done((long) pages.cardinality() * blockSize);
+            return parts.without(pages, blockSize);
+        });
     }
 
-    private Parts without(Parts parts, BitSet present) {
-        done((long) present.cardinality() * blockSize);
-        List<Part> missing = new ArrayList<>();
-        for (Part part : parts.list()) {
-            List<Extent> extents = part.extents().stream()
-                    .flatMap(extent -> PresentPages.missing(extent, present, blockSize).stream())
-                    .toList();
-            if (!extents.isEmpty()) {
-                missing.add(new Part(part.chunk(), extents));
-            }
-        }
-        return new Parts(missing, parts.pages(), parts.zeros(), parts.known());
-    }
-
-    private Mono<Void> write(StoredFile file, Parts parts, FileChange change, SafeDirectory.OpenFile into) {
+    private Mono<Void> write(StoredFile file, FileParts parts, FileChange change, PageSink into) {
         Map<ChunkReference, Part> stored = new LinkedHashMap<>();
         List<Part> zeros = new ArrayList<>();
         for (Part part : parts.list()) {
@@ -335,7 +303,7 @@ public final class FileRestorer {
             Map<ChunkReference, Part> parts,
             PageList pages,
             FileChange change,
-            SafeDirectory.OpenFile into) {
+            PageSink into) {
         ChunkMemory buffers = change == FileChange.NONE ? memory : arrays;
         return chunks.getAndDecrypt(
                 run,
@@ -353,7 +321,7 @@ public final class FileRestorer {
                         .then());
     }
 
-    private Mono<?> encryptAndWrite(Part part, FileChange change, ByteBuffer plain, SafeDirectory.OpenFile into) {
+    private Mono<?> encryptAndWrite(Part part, FileChange change, ByteBuffer plain, PageSink into) {
         Mono<?> written = change == FileChange.NONE
                 ? onFiles(() -> place(part.extents(), plain, into))
                 : writeChanged(part.extents(), change, ChunkMemory.arrayOf(plain), into);
@@ -373,8 +341,7 @@ public final class FileRestorer {
      * Changes the bytes of a chunk, by encrypting them for example, and then writes them. The result depends on the place in
      * the file. So if the same page goes to several places, they are written one after the other, each from the original bytes.
      */
-    private Mono<byte[]> writeChanged(
-            List<Extent> extents, FileChange change, byte[] plain, SafeDirectory.OpenFile into) {
+    private Mono<byte[]> writeChanged(List<Extent> extents, FileChange change, byte[] plain, PageSink into) {
         List<Extent> first = new ArrayList<>();
         List<Extent> again = new ArrayList<>();
         BitSet taken = new BitSet();
@@ -399,7 +366,7 @@ public final class FileRestorer {
                         .subscribeOn(cpu));
     }
 
-    private Mono<Void> writeZeros(Part part, FileChange change, SafeDirectory.OpenFile into) {
+    private Mono<Void> writeZeros(Part part, FileChange change, PageSink into) {
         if (change == FileChange.NONE) {
             return Mono.<Void>fromRunnable(() -> placeZeros(part, into)).subscribeOn(files);
         }
@@ -421,13 +388,13 @@ public final class FileRestorer {
     }
 
     /** Copies the bytes to memory from which {@link DirectWriter} can write. Java would copy them out of its heap in any case. */
-    private void placeCopy(List<Extent> extents, byte[] bytes, SafeDirectory.OpenFile into) {
+    private void placeCopy(List<Extent> extents, byte[] bytes, PageSink into) {
         ByteBuffer copy = memory.take(bytes.length);
         place(extents, copy.put(0, bytes), into);
         memory.giveBack(copy);
     }
 
-    private void place(List<Extent> extents, ByteBuffer bytes, SafeDirectory.OpenFile into) {
+    private void place(List<Extent> extents, ByteBuffer bytes, PageSink into) {
         try {
             long length = 0;
             for (Extent extent : extents) {
@@ -443,7 +410,7 @@ public final class FileRestorer {
     }
 
     /** Writes zeros instead of leaving a hole, so that a full disk is noticed now and not when the server needs the page. */
-    private void placeZeros(Part part, SafeDirectory.OpenFile into) {
+    private void placeZeros(Part part, PageSink into) {
         try {
             for (Extent extent : part.extents()) {
                 long left = extent.length();

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -50,6 +51,7 @@ public final class RestoredPaths {
             "postmaster.opts",
             ChosenBranch.FILE,
             RestoreMarker.NAME,
+            FillingDirectory.LOG,
             RestoredTablespaces.FILE,
             RestoredTimeline.FILE,
             ProvidedWal.FILE,

@@ -66,7 +66,7 @@ public final class SafeDirectory {
     }
 
     /** An open file that is being written. Closing it also closes its directory. */
-    static final class OpenFile implements AutoCloseable {
+    static final class OpenFile implements AutoCloseable, PageSink {
         private final SecureDirectoryStream<Path> parent;
         private final Path name;
         private final FileChannel channel;
@@ -99,7 +99,7 @@ public final class SafeDirectory {
             return into.flip();
         }
 
-        /** Writes the whole buffer at a position of the file. */
+        @Override
         public void write(ByteBuffer from, long at) throws IOException {
             gate.through(() -> {
                 long position = pastCache.write(from, at);

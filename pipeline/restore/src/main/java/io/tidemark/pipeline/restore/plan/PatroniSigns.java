@@ -30,6 +30,10 @@ public final class PatroniSigns {
     }
 
     /** Returns whether the restored server is going to be a node of such a cluster. */
+    public static boolean isNode(RestorePlan plan) {
+        return isNode(plan.request().destination(), plan.survey());
+    }
+
     static boolean isNode(Destination destination, ManifestSurvey survey) {
         return destination.lineage() == Destination.Lineage.SAME_CLUSTER && in(destination, survey);
     }

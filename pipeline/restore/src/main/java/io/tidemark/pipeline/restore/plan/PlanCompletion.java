@@ -205,7 +205,13 @@ public final class PlanCompletion {
         check.requireNotProduction(root, contents.databases().leftOut().values());
         ReplacedCluster old = ReplacedCluster.of(
                 check, start, places, survey, wal, contents.tde().rings(), contents.tablespaces());
-        requireSpace(root, survey, contents.databases(), start);
+        InstantPlan instant = InstantPlan.of(request.destination(), draft, contents.databases());
+        requireSpace(
+                root,
+                survey,
+                survey.bytesOnDisk(contents.databases().leftOut().keySet())
+                        - (instant == null ? 0 : instant.bytesWithoutRoom()),
+                start);
 
         ServerPlan server = new ServerPlan(request, draft, contents);
         List<Note> notes = new ArrayList<>();
@@ -218,10 +224,12 @@ public final class PlanCompletion {
         requireNotKept(contents.config(), root, old.files());
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config(), restoreCommand));
         notes.addAll(SERVER.of(old.notes(request.destination(), start, root, restoreCommand)));
-        server.complete(restoreCommand, repositories, root, wal, notes);
+        server.complete(restoreCommand, repositories, root, wal, notes, instant);
         List<Note> all = new ArrayList<>(server.notes());
         List<String> ofBackup = contents.configuration();
-        if (request.destination().onto() == Destination.Onto.RENAMED_CLUSTER && ofBackup != null) {
+        if (request.destination().onto() == Destination.Onto.RENAMED_CLUSTER
+                && request.destination().becomes() == null
+                && ofBackup != null) {
             LaterSettings.note(root, ofBackup, server.settings())
                     .map(SERVER::of)
                     .ifPresent(all::add);
@@ -287,7 +295,7 @@ public final class PlanCompletion {
         }
     }
 
-    private void requireSpace(Path root, ManifestSurvey survey, DatabaseChoice databases, DirectoryState start) {
+    private void requireSpace(Path root, ManifestSurvey survey, long needed, DirectoryState start) {
         if (request.destination().isScratch()) {
             // ScratchPlace checks the room, when it is known which files become holes.
             return;
@@ -299,7 +307,6 @@ public final class PlanCompletion {
         }
         try {
             long free = Files.getFileStore(existing).getUsableSpace();
-            long needed = survey.bytesOnDisk(databases.leftOut().keySet());
             if (free < needed) {
                 throw new RefusedForSafety(
                         "'" + root + "' has " + PlanText.size(free) + " free, the backup needs " + PlanText.size(needed)

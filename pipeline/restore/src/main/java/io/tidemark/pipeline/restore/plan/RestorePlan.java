@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ClaimName;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.event.Progress;
@@ -17,6 +18,7 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.holes.Holes;
 import io.tidemark.pipeline.restore.replace.ReplacedCluster;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.InstantRecovery;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -120,6 +122,12 @@ public record RestorePlan(
         return holes.has(file) || databases.isLeftOut(file.path());
     }
 
+    /** Returns whether a file of the backup gets its pages only after the server has started. */
+    public boolean isDeferred(StoredFile file) {
+        InstantRecovery instant = request.destination().instant();
+        return instant != null && instant.defers(file, draft.backup().cluster().blockSize()) && !isLeftOut(file);
+    }
+
     /**
      * Returns the cipher for which the restored server will make keys. pg_tde warns of a principal key of another length. This
      * may read the configuration in the backup.
@@ -152,6 +160,11 @@ public record RestorePlan(
         return draft.backup().label();
     }
 
+    /** The claim of an instant recovery on this backup. */
+    public ClaimName claim(InstantRecovery instant) {
+        return new ClaimName(draft.backup().cluster().systemIdentifier(), backup(), instant.id(), ClaimName.Part.CLAIM);
+    }
+
     /** The new data directory, with all links resolved. */
     public Path directory() {
         return places.root();
@@ -170,12 +183,7 @@ public record RestorePlan(
 
     /** How much WAL recovery replays, at most. */
     public long walBytes() {
-        return Math.max(
-                0,
-                draft.stop()
-                        .position()
-                        .orElse(draft.until())
-                        .distanceFrom(draft.backup().redo()));
+        return draft.replayedBytes();
     }
 
     /** Returns whether the restored directory has a {@code postgresql.conf}. Every copy gets one. */
@@ -199,7 +207,8 @@ public record RestorePlan(
         boolean all = draft.backup().backup() == BackupKind.FULL
                 && start != DirectoryState.STOPPED_CLUSTER
                 && databases.leftOut().isEmpty()
-                && holes.isEmpty();
+                && holes.isEmpty()
+                && request.destination().instant() == null;
         return all ? STORED_BYTES_OF_STEP : Long.MAX_VALUE;
     }
 

@@ -115,9 +115,15 @@ final class ServerPlan {
      * @param repositories the repositories that recovery asks for WAL
      * @param root the data directory
      * @param others the notes of the rest of the plan
+     * @param instant null for an ordinary restore
      */
     void complete(
-            RestoreCommandLine restoreCommand, List<String> repositories, Path root, KeptWal wal, List<Note> others)
+            RestoreCommandLine restoreCommand,
+            List<String> repositories,
+            Path root,
+            KeptWal wal,
+            List<Note> others,
+            @Nullable InstantPlan instant)
             throws IOException {
         addRecovery(restoreCommand, repositories, forkInOwnFile(wal));
         keepUntilArchived(wal);
@@ -140,6 +146,12 @@ final class ServerPlan {
                 isKnown ? SummarizerSetting.Files.ALL_KNOWN : SummarizerSetting.Files.SOME_UNKNOWN);
         settings.addAll(summarizer.settings());
         notes.addAll(Note.about(summarizer.settings(), summarizer.notes()));
+        if (instant != null) {
+            List<ServerSetting> needed = InstantPlan.settings(configuration);
+            settings.removeAll(needed);
+            settings.addAll(needed);
+            notes.addAll(instant.notes(draft.replayedBytes(), needed));
+        }
         addTablespacesAndDatabases();
         notes.addAll(others);
         if (fork != null && request.destination().standby() == null) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.host.MountedDirectories;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
@@ -151,6 +152,8 @@ public final class OldDirectory {
         return MountedDirectories.mountPoints().stream()
                 .filter(point -> point.startsWith(root + "/"))
                 .map(Path::of)
+                // The restore ends the filling, which unmounts this one.
+                .filter(point -> !point.equals(new FillingDirectory(root).mountPoint()))
                 .collect(Collectors.toSet());
     }
 

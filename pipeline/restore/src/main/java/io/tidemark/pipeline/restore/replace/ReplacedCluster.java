@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.replace;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.directory.EarlierCopies;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
@@ -125,6 +126,10 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                     + (destination.becomes() == null
                             ? "otherwise left as it is"
                             : "removed by the next restore with --become"));
+            if (new FillingDirectory(root).exists()) {
+                notes.add(
+                        "the filling of its instant recovery is ended, so the renamed directory lacks pages. Its WAL is complete");
+            }
             ServerSigns signs = ServerSigns.in(root);
             if (signs.verdict() != ServerSigns.Verdict.STOPPED) {
                 notes.add(signs.why() + ": it must be stopped before the restore, not before --dry-run");

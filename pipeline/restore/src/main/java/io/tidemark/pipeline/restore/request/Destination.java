@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param standby null unless the server stays in recovery
  * @param keys how the keys of pg_tde are used; has no effect on clusters without pg_tde
  * @param becomes null unless the copy becomes another cluster of the configuration
+ * @param instant null unless the server starts before all files are restored
  */
 public record Destination(
         Path directory,
@@ -26,7 +27,8 @@ public record Destination(
         @Nullable Standby standby,
         KeyChoice keys,
         ConfigChoice config,
-        @Nullable OtherCluster becomes) {
+        @Nullable OtherCluster becomes,
+        @Nullable InstantRecovery instant) {
     /** The key of {@code pg_wal} in {@link #locations}. A base backup does not say whether {@code pg_wal} lay elsewhere on the origin. */
     public static final Path WAL = Path.of("pg_wal");
 
@@ -101,13 +103,23 @@ public record Destination(
             @Nullable Standby standby,
             KeyChoice keys,
             ConfigChoice config) {
-        this(directory, locations, onto, old, lineage, action, standby, keys, config, null);
+        this(directory, locations, onto, old, lineage, action, standby, keys, config, null, null);
     }
 
     /** Returns the same copy in the place of another cluster, which is renamed. */
     public Destination becoming(OtherCluster other) {
         return new Destination(
-                directory, locations, Onto.RENAMED_CLUSTER, old, Lineage.COPY, action, null, keys, config, other);
+                directory,
+                locations,
+                Onto.RENAMED_CLUSTER,
+                old,
+                Lineage.COPY,
+                action,
+                null,
+                keys,
+                config,
+                other,
+                instant);
     }
 
     /** Returns the defaults of the command line: a copy in an empty directory, which is promoted at the target. */
@@ -142,11 +154,17 @@ public record Destination(
     }
 
     Destination withAction(Action other) {
-        return new Destination(directory, locations, onto, old, lineage, other, standby, keys, config, becomes);
+        return new Destination(
+                directory, locations, onto, old, lineage, other, standby, keys, config, becomes, instant);
     }
 
     public Destination with(ConfigChoice other) {
-        return new Destination(directory, locations, onto, old, lineage, action, standby, keys, other, becomes);
+        return new Destination(
+                directory, locations, onto, old, lineage, action, standby, keys, other, becomes, instant);
+    }
+
+    public Destination with(InstantRecovery other) {
+        return new Destination(directory, locations, onto, old, lineage, action, standby, keys, config, becomes, other);
     }
 
     /** Returns whether the server needs a port of its own when it starts, because its configuration has the origin's. */
@@ -160,7 +178,8 @@ public record Destination(
     }
 
     public Destination withKeys(KeyChoice other) {
-        return new Destination(directory, locations, onto, old, lineage, action, standby, other, config, becomes);
+        return new Destination(
+                directory, locations, onto, old, lineage, action, standby, other, config, becomes, instant);
     }
 
     /** Returns whether recovery may replay WAL that lies in the old cluster and not in the repository. */

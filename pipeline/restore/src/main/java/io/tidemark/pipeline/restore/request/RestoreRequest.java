@@ -59,6 +59,10 @@ public record RestoreRequest(RecoveryGoal goal, Destination destination, OwnComm
         return new RestoreRequest(goal, destination.withKeys(keys), command);
     }
 
+    public RestoreRequest with(InstantRecovery instant) {
+        return new RestoreRequest(goal, destination.with(instant), command);
+    }
+
     public RestoreRequest withTarget(RecoveryTarget other) {
         return new RestoreRequest(goal.withTarget(other), destination, command);
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
@@ -25,7 +27,9 @@ import java.nio.channels.WritableByteChannel;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -243,13 +247,10 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     }
 
     private FileChange changeOfRelation(StoredFile file, RelationSegment relation, List<PageSpan> zeros) {
-        if (file.state() == FileState.PLAIN
-                || (file.state() == FileState.AS_FOUND
-                        && (!relations.areNew() || origin.wasNeverSeen(relation.locator())))) {
+        if (staysAsStored(file, relation.locator())) {
             return FileChange.NONE;
         }
-        InternalKey key =
-                relations.areNew() ? relations.of(relation.locator()).orElseThrow() : originsKey(relation.locator());
+        InternalKey key = keyOnDisk(relation.locator());
         if (file.state() == FileState.AS_FOUND) {
             return new KeyReplacement(file.path(), relation, blocksPerFile(file), originsKey(relation.locator()), key);
         }
@@ -257,6 +258,34 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
                 .filter(found -> !Arrays.equals(found.baseIv(), key.baseIv()))
                 .orElse(null);
         return new RelationEncryption(relation, blocksPerFile(file), key, zeros, other);
+    }
+
+    private boolean staysAsStored(StoredFile file, RelFileLocator relation) {
+        return file.state() == FileState.PLAIN
+                || (file.state() == FileState.AS_FOUND && (!relations.areNew() || origin.wasNeverSeen(relation)));
+    }
+
+    private InternalKey keyOnDisk(RelFileLocator relation) {
+        return relations.areNew() ? relations.of(relation).orElseThrow() : originsKey(relation);
+    }
+
+    /** Returns copies of the keys that these relation files need, given. */
+    public FillingKeys forLater(Collection<StoredFile> later) {
+        Map<RelFileLocator, InternalKey> written = new HashMap<>();
+        Map<RelFileLocator, InternalKey> stored = new HashMap<>();
+        int blocks = 0;
+        for (StoredFile file : later) {
+            RelFileLocator relation = requireNonNull(file.relation()).locator();
+            if (!staysAsStored(file, relation)) {
+                blocks = blocksPerFile(file);
+                written.computeIfAbsent(relation, one -> keyOnDisk(one).duplicate());
+                if (file.state() == FileState.AS_FOUND) {
+                    stored.computeIfAbsent(relation, one -> originsKey(one).duplicate());
+                }
+            }
+        }
+        WalRangeTable noWal = WalRangeTable.of(List.of());
+        return new FillingKeys(new InternalKeys(noWal, written), new InternalKeys(noWal, stored), blocks);
     }
 
     private InternalKey originsKey(RelFileLocator relation) {

@@ -57,6 +57,11 @@ public final class Programs {
         return new Programs(account, outputs, all, clock, running);
     }
 
+    /** Returns the same with another way to become the user. */
+    public Programs as(Account other) {
+        return new Programs(other, outputs, environment, clock, running);
+    }
+
     /**
      * Returns an object that runs programs in a scratch directory. They get the same few variables for every caller: a PATH,
      * a language, and the Java of this process. The latter is left out if the account cannot run it, for example because

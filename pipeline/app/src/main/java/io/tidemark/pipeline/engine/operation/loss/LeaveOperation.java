@@ -12,6 +12,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.maintenance.expire.Claims;
 import io.tidemark.pipeline.maintenance.retention.RepositoryLoss;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
@@ -48,6 +49,13 @@ public record LeaveOperation(Site site, ClusterSettings cluster) {
             List<String> notCounted = open(others, staying);
             List<RepositoryLoss> losses =
                     others.isEmpty() ? List.of() : RepositoryLoss.without(going, List.copyOf(staying.values()));
+            if (!request.acceptsLoss()
+                    && (others.isEmpty()
+                            || losses.stream().anyMatch(loss -> loss.kind() == RepositoryLoss.Kind.CLAIMED))) {
+                Claims.refusalToGiveUp(going).ifPresent(refusal -> {
+                    throw refusal;
+                });
+            }
             if (!losses.isEmpty() && !request.acceptsLoss()) {
                 throw refusal(going, losses, staying.keySet(), notCounted);
             }

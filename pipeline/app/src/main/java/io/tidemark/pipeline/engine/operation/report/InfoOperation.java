@@ -3,6 +3,7 @@ package io.tidemark.pipeline.engine.operation.report;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.heads.LeavingNotice;
@@ -31,6 +32,7 @@ import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.LogSearch;
 import io.tidemark.pipeline.inspect.find.Recoverable;
@@ -149,8 +151,9 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
         Observation.Unstored unstored = wal == null
                 ? null
                 : awaitOptional(new WalOperations(site, cluster).unstored(seen)).orElse(null);
+        FillingStatus filling = wal == null ? null : FillingStatus.of(requireNonNull(cluster.dataDirectory()));
         return Health.of(new Observation(
-                Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal), seen, unstored, List.of()));
+                Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal, filling), seen, unstored, List.of()));
     }
 
     private @Nullable LocalSystem local() {

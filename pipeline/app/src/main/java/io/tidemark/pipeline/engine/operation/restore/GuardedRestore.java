@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.engine.operation.restore;
 
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.event.Progress;
@@ -22,8 +25,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One restore, from its order to a data directory. No caller can write the files without passing the guards. The methods block. */
@@ -49,6 +54,7 @@ public final class GuardedRestore implements AutoCloseable {
 
     /** Looks for other repositories, if the configuration comes from a recovery sheet. */
     public GuardedRestore(Site configured, String cluster, RestoreOrder order, RestoreCaller caller) {
+        InstantSteps.requirePossible(order);
         this.order = order;
         this.caller = caller;
         this.configured = configured;
@@ -107,6 +113,7 @@ public final class GuardedRestore implements AutoCloseable {
         if (refresh != null) {
             refresh.requireApart(plan);
         }
+        InstantSteps.requirePossible(plan, mode);
         if (order.start() != null) {
             order.start().requirePossible(plan);
         } else {
@@ -131,11 +138,47 @@ public final class GuardedRestore implements AutoCloseable {
         if (refresh != null) {
             refresh.admit(planned.plan());
         }
-        Restore.Done done = operation.run(planned.plan(), progress, anew);
+        InstantSteps instant = new InstantSteps(site, operation);
+        AtomicReference<RestorePlan> claimed = new AtomicReference<>(planned.plan());
+        List<String> notes = new ArrayList<>();
+        Restore.Done done;
+        try {
+            claim(instant, planned.plan(), notes);
+            notes.addAll(instant.endEarlier(planned.plan()));
+            done = operation.run(planned.plan(), progress, next -> {
+                instant.release(claimed.getAndSet(next));
+                claim(instant, next, notes);
+                anew.accept(next);
+            });
+        } catch (RuntimeException failure) {
+            instant.release(requireNonNull(claimed.get()));
+            throw failure;
+        }
         if (order.takesOver()) {
             new OldHost(done.plan()).requireStillSilent();
         }
-        return done;
+        instant.mount(done.plan());
+        return new Restore.Done(
+                done.plan(),
+                Stream.concat(done.remarks().stream(), SERVER.of(notes).stream())
+                        .toList());
+    }
+
+    /** A copy may come from a repository that this host can only read. */
+    private void claim(InstantSteps instant, RestorePlan plan, List<String> notes) {
+        instant.claim(plan).ifPresent(why -> {
+            if (order.makesAPrimary()) {
+                String hint =
+                        "give this host the right to write there. Or stop all expiry until the filling has ended, and run "
+                                + order.request()
+                                        .command()
+                                        .offer(List.of(new OwnCommand.Option("--without-claim", null)));
+                requireAccepted(
+                        List.of(new Objection(Objection.Kind.BACKUP_NOT_CLAIMED, new RefusedForSafety(why, hint))),
+                        any -> true);
+            }
+            notes.add(why);
+        });
     }
 
     private void requireAccepted(List<Objection> some, Predicate<Objection.Kind> due) {

@@ -15,6 +15,8 @@ public record Objection(Kind kind, TidemarkException refusal) {
         REPOSITORY_LEFT,
         /** A database was being dropped at the target. */
         INVALID_DATABASE,
+        /** An instant recovery of production cannot keep its backup from expiry. */
+        BACKUP_NOT_CLAIMED,
         /** Only a person knows whether the old primary of a take-over is stopped. */
         OLD_HOST;
 

@@ -36,6 +36,10 @@ public record ExpiryVerdict(Site site, ClusterSettings cluster) {
     }
 
     private String wayOut(ExpiryReport report, ExpiryReport.Outcome backup) {
+        if (backup.objection() == Objection.CLAIMED) {
+            return "the claim ends with the filling; " + ShownCommand.of("filling", "--claims")
+                    + " says where that runs";
+        }
         if (backup.objection() == Objection.HELD) {
             return ShownCommand.of("expire", "--release", backup.label()) + " ends the hold";
         }

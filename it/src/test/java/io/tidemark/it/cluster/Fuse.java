@@ -1,0 +1,154 @@
+package io.tidemark.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.extras.scratch.Account;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.filling.FillingDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Lets the commands of one cluster mount with FUSE, as instant recovery needs it. Make it before the cluster's first server, and close it before the
+ * cluster.
+ *
+ * <p>Without udev only root may open {@code /dev/fuse}. So under root each such command gets a mount namespace of its own, with a node of the usual
+ * mode. The cluster's directory is a shared mount, so that all other processes see what is mounted there.
+ */
+public final class Fuse implements AutoCloseable {
+    private static final String WITH_DEVICE = """
+            mount --make-rslave /dev && mount --bind "$0" /dev/fuse && mount -o remount,bind,dev /dev/fuse && exec "$@"
+            """;
+
+    private final Cluster cluster;
+    private final Programs programs;
+    private final boolean isRoot;
+
+    /** Skips the test if this host has no FUSE. */
+    public Fuse(Cluster cluster) throws IOException {
+        assumeTrue(isPossible(), "needs: /dev/fuse, fusermount3, and a build with libfuse3-dev");
+        this.cluster = cluster;
+        Account account = cluster.programs().account();
+        this.isRoot = !account.prefix().isEmpty();
+        // The file system and its filler must be children of the command, not of a Java process that other tests share.
+        Programs own = cluster.inOwnProcesses();
+        if (!isRoot) {
+            programs = own;
+            return;
+        }
+        String directory = cluster.directory().toString();
+        String node = cluster.directory().resolve("fuse").toString();
+        assumeTrue(
+                Mounts.succeeds("mknod", "-m", "666", node, "c", "10", "229")
+                        && Mounts.succeeds("mount", "--rbind", directory, directory)
+                        && Mounts.succeeds("mount", "--make-rshared", directory),
+                "needs: the right to mount");
+        List<String> prefix = new ArrayList<>(
+                List.of("unshare", "--mount", "--propagation=unchanged", "sh", "-c", WITH_DEVICE, node));
+        // fusermount3 is a set-user-ID program.
+        account.prefix().stream().filter(word -> !word.equals("--no-new-privs")).forEach(prefix::add);
+        programs = own.as(new Account(account.uid(), prefix));
+    }
+
+    public static boolean isPossible() {
+        return Files.isWritable(Path.of("/dev/fuse"))
+                && Files.isExecutable(Path.of("/usr/bin/fusermount3"))
+                && Files.isExecutable(
+                        Path.of(System.getProperty("tidemark.root"), "pipeline/target/tidemark/lib/tidemark-fs"));
+    }
+
+    /** Returns Tidemark for the commands that mount or unmount. */
+    public Product product() {
+        return over(cluster.product());
+    }
+
+    /** Does the same for another configuration. */
+    public Product over(Product configured) {
+        return configured.with(programs);
+    }
+
+    /** Runs such a command, which must succeed, and returns what it has said. */
+    public String run(String verb, String... arguments) {
+        Programs.Outcome outcome = product().run(verb, arguments);
+        assertThat(outcome.exit()).as(outcome.said()).isZero();
+        return outcome.said();
+    }
+
+    /** Runs {@code restore --instant} into the directory of a server, which then runs. Without {@code --in-place} that is a copy. */
+    public String restore(PostgresServer server, String... options) {
+        return run("restore", instant(server, options));
+    }
+
+    /** Returns the arguments of that command. */
+    public String[] instant(PostgresServer server, String... options) {
+        List<String> words = new ArrayList<>(List.of(
+                "--instant",
+                "--to=" + server.dataDirectory(),
+                "--port=" + server.choosePort(),
+                "--pg-bin=" + cluster.postgres(cluster.major()).resolve("bin"),
+                "--set=cluster.prod.connection=" + cluster.connection(server)));
+        words.addAll(List.of(options));
+        return words.toArray(String[]::new);
+    }
+
+    /** Returns the process of {@code tidemark-fs} that serves a data directory. */
+    public static Optional<ProcessHandle> fileSystem(Path data) {
+        try {
+            return new FillingDirectory(data)
+                    .process().stream().boxed().findFirst().flatMap(ProcessHandle::of);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Kills the filler as {@code kill -9} does. The file system starts another. */
+    public static void killFiller(Path data) {
+        fileSystem(data).orElseThrow().descendants().toList().forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Kills the file system, and waits for its end. Its filler notices that, and ends too. */
+    public static void killFileSystem(PostgresServer server) {
+        fileSystem(server.dataDirectory()).orElseThrow().destroyForcibly();
+        Cluster.await(server, () -> fileSystem(server.dataDirectory()).isEmpty(), "the file system has ended");
+    }
+
+    /** Returns all processes whose working directory lies in a directory. */
+    public static List<ProcessHandle> processesIn(Path directory) {
+        return ProcessHandle.allProcesses()
+                .filter(process -> {
+                    try {
+                        return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd"))
+                                .startsWith(directory);
+                    } catch (IOException endedOrForeign) {
+                        return false;
+                    }
+                })
+                .toList();
+    }
+
+    /** Kills all file systems of the cluster, and removes their mounts. */
+    @Override
+    public void close() throws IOException {
+        processesIn(cluster.directory()).stream()
+                .filter(process -> process.info().command().orElse("").endsWith("/tidemark-fs"))
+                .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()).toList().stream())
+                .forEach(ProcessHandle::destroyForcibly);
+        for (Path point : Mounts.below(cluster.directory())) {
+            if (point.endsWith(FillingDirectory.NAME + "/mount")) {
+                Mounts.succeeds("fusermount3", "-uz", point.toString());
+            }
+        }
+        if (isRoot) {
+            Mounts.succeeds("umount", "--lazy", cluster.directory().toString());
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.tidemark.pipeline.filling;
+
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.hint.Message;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far the filling of a data directory is.
+ *
+ * @param bytes the size of the files that were restored without their pages
+ * @param problem why no page arrives at the moment, or why the filling's own files cannot be read
+ * @param damagedFiles the files with missing pages that no repository could deliver, such as {@code base/5/16384}
+ */
+public record FillingStatus(
+        Path directory,
+        State state,
+        @Nullable BackupLabel backup,
+        @Nullable Instant started,
+        long bytes,
+        long missingBytes,
+        @Message @Nullable String problem,
+        List<String> damagedFiles) {
+    public enum State {
+        /** The data directory is an ordinary one. */
+        FINISHED("finished"),
+        FILLING("filling"),
+        /** Only the pages that the server reads are fetched. */
+        ON_DEMAND("on-demand"),
+        /** Nothing is mounted, so the server cannot run. */
+        STOPPED("stopped"),
+        /** All pages are here, and only the claim and the filling's own files are left. */
+        ENDING("ending");
+
+        private final String word;
+
+        State(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String toString() {
+            return word;
+        }
+    }
+
+    public FillingStatus {
+        damagedFiles = List.copyOf(damagedFiles);
+    }
+
+    /** Blocks. */
+    public static FillingStatus of(Path dataDirectory) {
+        FillingDirectory filling = new FillingDirectory(dataDirectory);
+        try {
+            return filling.exists() && !filling.isFilled() ? unfinished(filling) : filled(filling);
+        } catch (IOException | TidemarkException unreadable) {
+            // The filling may have ended while its files were read.
+            return !filling.exists() || filling.isFilled()
+                    ? filled(filling)
+                    : new FillingStatus(
+                            dataDirectory, State.STOPPED, null, null, 0, 0, SystemWords.of(unreadable), List.of());
+        }
+    }
+
+    private static FillingStatus filled(FillingDirectory filling) {
+        return new FillingStatus(
+                filling.dataDirectory(),
+                filling.exists() ? State.ENDING : State.FINISHED,
+                null,
+                null,
+                0,
+                0,
+                null,
+                List.of());
+    }
+
+    private static FillingStatus unfinished(FillingDirectory filling) throws IOException {
+        FillingRecord record = filling.record();
+        PageMap map = filling.map();
+        FillingTrouble trouble = filling.trouble();
+        AtomicLong missing = new AtomicLong();
+        List<String> damaged = new ArrayList<>();
+        map.forEach(filling.path(), (file, here) -> {
+            missing.addAndGet(file.pages() - here.cardinality());
+            if (trouble.damaged().getOrDefault(file.path(), Set.of()).stream()
+                    .anyMatch(page -> page >= 0 && !here.get(page))) {
+                damaged.add(file.inCluster().toString());
+            }
+        });
+        boolean runs = filling.process().isPresent();
+        State running = record.mode() == FillingRecord.Mode.ALL ? State.FILLING : State.ON_DEMAND;
+        return new FillingStatus(
+                filling.dataDirectory(),
+                runs ? running : State.STOPPED,
+                record.claim().label(),
+                record.started(),
+                map.bytes(),
+                missing.get() * map.pageBytes(),
+                runs ? trouble.problem() : null,
+                damaged);
+    }
+}

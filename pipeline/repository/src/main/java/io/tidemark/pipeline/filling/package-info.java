@@ -1,0 +1,10 @@
+/**
+ * Knows the directory {@code tidemark.filling}, which a data directory has from {@code restore --instant} until all its pages are here.
+ * Start with {@link io.tidemark.pipeline.filling.FillingDirectory}; {@link io.tidemark.pipeline.filling.FillingStatus} is what commands show of it.
+ * Never reads a repository, and never writes a page: {@code restore.instant} and the program {@code tidemark-fs} do that.
+ * Source: docs/internals/instant.md.
+ */
+@NullMarked
+package io.tidemark.pipeline.filling;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,199 @@
+package io.tidemark.pipeline.restore.instant;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
+import io.tidemark.pipeline.failure.Busy;
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.filling.FillingDirectory;
+import io.tidemark.pipeline.host.MountedDirectories;
+import io.tidemark.pipeline.host.OwnSession;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** Runs {@code tidemark-fs}, the file system through which the server of an instant recovery reads. The methods block. */
+public record FileSystemProgram(Path program) {
+    public static final String NAME = "tidemark-fs";
+
+    private static final Path DEVICE = Path.of("/dev/fuse");
+    private static final String HELPER = "fusermount3";
+    private static final int CANNOT_RESERVE = 3;
+    private static final int MOST_OUTPUT_BYTES = 4096;
+
+    /** Returns why this user cannot mount, as far as that shows without trying it. */
+    public Optional<String> obstacle() {
+        if (!Files.isExecutable(program)) {
+            return Optional.of(
+                    "this installation was built without " + NAME + ", which needs the headers of libfuse 3");
+        }
+        if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
+            return Optional.of(Files.exists(DEVICE) ? "this user may not open " + DEVICE : "there is no " + DEVICE);
+        }
+        return helper().isEmpty()
+                ? Optional.of("there is no " + HELPER + ", which is in the package fuse3")
+                : Optional.empty();
+    }
+
+    private static Optional<Path> helper() {
+        return Stream.of("/usr/bin", "/bin", "/usr/local/bin")
+                .map(directory -> Path.of(directory, HELPER))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    /** Mounts on a new directory in this one, and removes it again. Returns why that has failed. */
+    public Optional<String> obstacleIn(Path directory) {
+        try {
+            Path trial = Files.createTempDirectory(directory, ".tidemark-mount-");
+            try {
+                Ended ended = run(directory, program.toString(), "try", trial.toString());
+                return ended.code() == 0
+                        ? Optional.empty()
+                        : Optional.of("a trial mount has failed: " + ended.output());
+            } finally {
+                Files.delete(trial);
+            }
+        } catch (IOException e) {
+            return Optional.of("a trial mount has failed: " + SystemWords.of(e));
+        }
+    }
+
+    /** Takes the room of all missing pages. Returns what the user should know. */
+    public List<String> reserve(FillingDirectory filling) {
+        Ended ended = run(filling.path(), program.toString(), "reserve");
+        if (ended.code() == CANNOT_RESERVE) {
+            return List.of(
+                    "this file system cannot reserve room: keep the size of the backup free until the filling has ended");
+        }
+        if (ended.code() != 0) {
+            throw new StoreFailed(
+                    "'" + filling.dataDirectory() + "': " + ended.output(),
+                    "the restore is unfinished and its directory cannot be started: make room and run it again");
+        }
+        return List.of();
+    }
+
+    /**
+     * Mounts, and returns when the server can start. The process outlives this one. If a server still runs there, it is stopped first.
+     *
+     * @param filler the command that delivers the pages
+     * @return what the file system has said meanwhile
+     */
+    public String start(FillingDirectory filling, List<String> filler) throws IOException {
+        unmount(filling);
+        if (Files.notExists(filling.log())) {
+            Files.createFile(
+                    filling.log(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
+        long logged = Files.size(filling.log());
+        Process process = OwnSession.of(Stream.concat(Stream.of(program.toString(), "serve"), filler.stream())
+                        .toList())
+                .directory(filling.path().toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectError(Redirect.appendTo(filling.log().toFile()))
+                .start();
+        boolean isMounted;
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+            isMounted = "mounted".equals(output.readLine());
+        }
+        String said;
+        try (InputStream log = Files.newInputStream(filling.log())) {
+            log.skipNBytes(logged);
+            said = messages(log);
+        }
+        if (!isMounted) {
+            throw new RefusedForSafety("the files of '" + filling.dataDirectory() + "' cannot be mounted: " + said);
+        }
+        return said;
+    }
+
+    /** Stops the server of a filling in immediate mode, if it runs. */
+    public void stopServer(FillingDirectory filling) {
+        Ended ended = run(filling.path(), program.toString(), "stop-server");
+        if (ended.code() != 0) {
+            throw new PostgresFailed("'" + filling.dataDirectory() + "': " + ended.output());
+        }
+    }
+
+    /** Ends the file system and its filler, and unmounts. The file system waits until its server has stopped. */
+    public static void stop(FillingDirectory filling, Scheduler timer) throws IOException {
+        for (int tenths = 0; ; tenths++) {
+            OptionalLong process = filling.process();
+            if (process.isEmpty()) {
+                break;
+            }
+            // In another container, the number may be that of any process.
+            ProcessHandle.of(process.getAsLong())
+                    .filter(found -> found.info().command().orElse("").contains(NAME))
+                    .ifPresent(ProcessHandle::destroy);
+            if (tenths == 600) {
+                throw new Busy(
+                        "the filling of '" + filling.dataDirectory() + "' does not end",
+                        "stop its server, and then process " + process.getAsLong() + ", " + NAME);
+            }
+            awaitDone(Mono.delay(Duration.ofMillis(100), timer));
+        }
+        unmount(filling);
+    }
+
+    /** Detaches the mount, if there is one. Files that are open stay usable. */
+    public static void unmount(FillingDirectory filling) throws IOException {
+        while (isMounted(filling)) {
+            Ended ended = run(
+                    filling.dataDirectory(),
+                    helper().map(Path::toString).orElse(HELPER),
+                    "-u",
+                    "-z",
+                    filling.mountPoint().toString());
+            if (ended.code() != 0 && isMounted(filling)) {
+                throw new IOException("cannot unmount '" + filling.mountPoint() + "': " + ended.output());
+            }
+        }
+    }
+
+    private static boolean isMounted(FillingDirectory filling) throws IOException {
+        return MountedDirectories.mountPoints().contains(filling.mountPoint().toString());
+    }
+
+    private record Ended(int code, String output) {}
+
+    private static Ended run(Path directory, String... command) {
+        try {
+            Process process = new ProcessBuilder(command)
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            try (InputStream output = process.getInputStream()) {
+                String said = messages(output);
+                return new Ended(await(Mono.fromFuture(process.onExit())).exitValue(), said);
+            }
+        } catch (IOException e) {
+            return new Ended(-1, "cannot run " + command[0] + ": " + SystemWords.of(e));
+        }
+    }
+
+    /** Returns the lines in one, without the time and the name before each. */
+    private static String messages(InputStream output) throws IOException {
+        return new String(output.readNBytes(MOST_OUTPUT_BYTES), StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> line.replaceFirst("^\\S+ " + NAME + ": ", ""))
+                .collect(Collectors.joining("; "));
+    }
+}

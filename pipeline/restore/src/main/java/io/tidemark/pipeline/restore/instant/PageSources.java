@@ -1,0 +1,127 @@
+package io.tidemark.pipeline.restore.instant;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.CryptoException;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.restore.files.PageSink;
+import io.tidemark.pipeline.restore.instant.FillerMeans.Urgency;
+import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.sinks.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** The repositories that a filling reads. Pages that one of them cannot deliver are asked of the next. Thread-safe; the methods block. */
+final class PageSources implements AutoCloseable {
+    /** A repository that hangs keeps a read of the server this long, if there is another one. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    /** A repository that could not be opened is not tried again sooner. */
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private final List<Mono<OpenedBackup>> sources;
+    private final List<OpenedBackup> opened = new CopyOnWriteArrayList<>();
+    private final PageChannel channel;
+    /** The repository that has delivered last. */
+    private volatile int preferred;
+
+    /** How an attempt to fill a range has ended. */
+    sealed interface Outcome {}
+
+    record Filled() implements Outcome {}
+
+    /** A repository that may have the missing pages does not answer. */
+    record Away(String why) implements Outcome {}
+
+    /** Each repository has answered, and none has this page. */
+    record Damaged(int page, String why) implements Outcome {}
+
+    record NotWritten(int errno, String why) implements Outcome {}
+
+    /** @param repositories each subscription opens one of them */
+    PageSources(
+            List<Mono<RestoreSource>> repositories,
+            Function<RestoreSource, OpenedBackup> opening,
+            PageChannel channel) {
+        this.channel = channel;
+        this.sources = repositories.stream()
+                .map(repository -> sequential(() -> opening.apply(await(repository)))
+                        .doOnNext(opened::add)
+                        .cache(backup -> Duration.ofMillis(Long.MAX_VALUE), failure -> PAUSE, () -> PAUSE))
+                .toList();
+    }
+
+    /** Opens the first repository, so that the first read need not wait for that. */
+    Mono<Void> prepare() {
+        return sources.get(0).onErrorComplete().then();
+    }
+
+    /** @throws IOException if the file system has gone */
+    Outcome fill(PageRange range, Urgency urgency) throws IOException {
+        String away = null;
+        String damage = "the backup has other pages";
+        int first = preferred;
+        BitSet here = channel.here(range);
+        for (int tried = 0; tried < sources.size() && here.cardinality() < range.count(); tried++) {
+            int index = (first + tried) % sources.size();
+            try {
+                Throwable found = deliver(sources.get(index), range, here, urgency);
+                if (found == null) {
+                    preferred = index;
+                } else {
+                    damage = String.valueOf(found.getMessage());
+                }
+            } catch (UncheckedIOException local) {
+                if (local.getCause() instanceof PageChannel.NotWritten refused) {
+                    return new NotWritten(refused.forReaders(), String.valueOf(refused.getMessage()));
+                }
+                throw requireNonNull(local.getCause());
+            } catch (StoreException | TidemarkException | CryptoException failure) {
+                away = String.valueOf(failure.getMessage());
+            }
+            here = channel.here(range);
+        }
+        if (here.cardinality() == range.count()) {
+            return new Filled();
+        }
+        return away != null ? new Away(away) : new Damaged(here.nextClearBit(range.first()), damage);
+    }
+
+    /** Returns the damage that it has met; null if all pages were delivered. */
+    private @Nullable Throwable deliver(Mono<OpenedBackup> source, PageRange range, BitSet here, Urgency urgency) {
+        PageSink into = channel.sinkOf(range.file());
+        Mono<Throwable> work = source.flatMap(backup -> backup.deliver(range, here, urgency, into)
+                        .then(Mono.<Throwable>empty())
+                        .onErrorResume(
+                                Unreadable::isDamagedOrMissing,
+                                damage -> backup.deliverWhatIsSound(range, here, urgency, into)
+                                        .thenReturn(damage)))
+                .onErrorResume(Unreadable::isDamagedOrMissing, Mono::just);
+        if (urgency == Urgency.BACKGROUND || sources.size() == 1) {
+            return awaitOptional(work).orElse(null);
+        }
+        return Await.<Optional<Throwable>>within(PATIENCE, () -> awaitOptional(work), () -> {
+                    throw new StoreFailed("a repository has not answered within " + PATIENCE.toSeconds() + " s");
+                })
+                .orElse(null);
+    }
+
+    @Override
+    public void close() {
+        opened.forEach(OpenedBackup::close);
+    }
+}

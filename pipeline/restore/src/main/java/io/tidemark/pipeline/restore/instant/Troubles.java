@@ -1,0 +1,97 @@
+package io.tidemark.pipeline.restore.instant;
+
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.filling.FillingDirectory;
+import io.tidemark.pipeline.filling.FillingTrouble;
+import io.tidemark.pipeline.filling.PageMap;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the log and {@code tidemark filling} what keeps a filling from its end. Thread-safe; the methods block. */
+final class Troubles {
+    /** So many damaged places are remembered for each file. */
+    private static final int MOST_PAGES = 100;
+
+    private static final EventKind WAITS =
+            new EventKind("TM-RES-004", Severity.WARN, "the filling gets no pages at the moment, and tries again");
+    private static final EventKind GOES_ON = new EventKind("TM-RES-005", Severity.INFO, "the filling goes on");
+    private static final EventKind DAMAGED = new EventKind(
+            "TM-RES-006",
+            Severity.ERROR,
+            "no repository can deliver some pages, so the server gets an I/O error for them");
+
+    private final FillingDirectory directory;
+    private final PageMap map;
+    private final FillerMeans means;
+    private final Map<String, Set<Integer>> damaged = new TreeMap<>();
+    private @Nullable String problem;
+    private @Nullable Instant awaySince;
+
+    Troubles(FillingDirectory directory, PageMap map, FillerMeans means) throws IOException {
+        this.directory = directory;
+        this.map = map;
+        this.means = means;
+        FillingTrouble earlier = directory.trouble();
+        damaged.putAll(earlier.damaged());
+        problem = earlier.problem();
+    }
+
+    synchronized void note(PageRange range, PageSources.Outcome outcome) {
+        if (outcome instanceof PageSources.Away away) {
+            awaySince = awaySince == null ? means.clock().instant() : awaySince;
+            waits(away.why());
+            return;
+        }
+        awaySince = null;
+        if (outcome instanceof PageSources.NotWritten refused) {
+            waits(refused.why());
+            return;
+        }
+        if (problem != null) {
+            problem = null;
+            means.events().report(Event.of(GOES_ON));
+            save();
+        }
+        if (outcome instanceof PageSources.Damaged lost) {
+            PageMap.Deferred file = map.files().get(range.file());
+            Set<Integer> pages = damaged.computeIfAbsent(file.path(), any -> new TreeSet<>());
+            if (pages.size() < MOST_PAGES && pages.add(lost.page())) {
+                means.events()
+                        .report(Event.of(DAMAGED)
+                                .with("file", file.inCluster())
+                                .with("page", lost.page())
+                                .with("why", lost.why()));
+                save();
+            }
+        }
+    }
+
+    /** Returns whether no repository has answered for this long. */
+    synchronized boolean isAwayFor(Duration time) {
+        return awaySince != null && awaySince.plus(time).isBefore(means.clock().instant());
+    }
+
+    private void waits(String why) {
+        if (problem == null) {
+            problem = why;
+            means.events().report(Event.of(WAITS).with("why", why));
+            save();
+        }
+    }
+
+    private void save() {
+        try {
+            directory.save(new FillingTrouble(problem, damaged));
+        } catch (IOException diskIsFull) {
+            // The pages matter more than the report, and the status shows that none arrive.
+        }
+    }
+}
