@@ -107,8 +107,10 @@ public final class S3Connection implements AutoCloseable {
      */
     public static S3Connection open(S3Settings settings, S3Credentials credentials, Tools tools) {
         CredentialSource source = new CredentialSource(credentials, tools.proxy());
-        SdkEventLoopGroup loops =
-                SdkEventLoopGroup.builder().numberOfThreads(LOOPS).build();
+        SdkEventLoopGroup loops = SdkEventLoopGroup.builder()
+                .numberOfThreads(LOOPS)
+                .channelFactory(S3Channel::new)
+                .build();
         HttpProxy proxy = tools.proxy();
         SdkAsyncHttpClient http = proxy == null
                 ? http(settings, tools, loops).build()

@@ -1,5 +1,6 @@
 package io.tidemark.sinks.s3;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -18,8 +19,12 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,21 +34,31 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
+import reactor.test.subscriber.TestSubscriber;
 import reactor.util.retry.Retry;
 
 /** A reader may lose interest while the answer is on its way, for example because another repository was faster. */
 final class CancelledGetTest {
     private static final ObjectName NAME = ObjectName.of("small");
+    private static final String EVENT_LOOP = "aws-java-sdk-NettyEventLoop";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private volatile Sinks.Empty<Void> answered = Sinks.empty();
+    private final AtomicInteger unfinished = new AtomicInteger();
 
     /** The SDK's event loop hands a task over when an answer has arrived. */
     private final Scheduler files = Schedulers.fromExecutor(task -> {
-        if (Thread.currentThread().getName().startsWith("aws-java-sdk-NettyEventLoop")) {
+        unfinished.incrementAndGet();
+        if (Thread.currentThread().getName().startsWith(EVENT_LOOP)) {
             var unused = answered.tryEmitEmpty();
         }
-        Schedulers.boundedElastic().schedule(task);
+        Schedulers.boundedElastic().schedule(() -> {
+            try {
+                task.run();
+            } finally {
+                unfinished.decrementAndGet();
+            }
+        });
     });
 
     @ParameterizedTest
@@ -114,13 +129,54 @@ final class CancelledGetTest {
         }
     }
 
+    @Test
+    void answerThatIsCancelledAfterItsConnectionWasClosed_logsNothing() throws Exception {
+        Set<Thread> others = eventLoops();
+        try (NettyWarnings warnings = new NettyWarnings();
+                ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            server.setSoTimeout((int) LIMIT.toMillis());
+            S3Connection connection = connected(URI.create("http://127.0.0.1:" + server.getLocalPort()));
+            TestSubscriber<ByteBuf> reader =
+                    TestSubscriber.builder().initialRequest(0).build();
+            connection.store("prod").get(NAME).subscribe(reader);
+            try (Socket accepted = server.accept()) {
+                accepted.setSoTimeout((int) LIMIT.toMillis());
+                assertThat(accepted.getInputStream().read()).isEqualTo('G');
+                accepted.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nbody".getBytes(US_ASCII));
+                answered.asMono().block(LIMIT);
+                awaitThat("the reader has subscribed to the body", () -> unfinished.get() == 0);
+
+                connection.close();
+                assertThat(accepted.getInputStream().readAllBytes()).asString().contains("/p/prod/small");
+                reader.cancel();
+            }
+
+            for (Thread loop : eventLoops()) {
+                if (!others.contains(loop)) {
+                    loop.join(LIMIT.toMillis());
+                }
+            }
+            assertThat(warnings.exceptions()).isEmpty();
+        }
+    }
+
+    private static Set<Thread> eventLoops() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith(EVENT_LOOP))
+                .collect(Collectors.toSet());
+    }
+
     private static void assertAllReleased() {
+        awaitThat("the SDK has released what it has received", () -> !CountingLeakDetector.anyOpenInTheSdk());
+    }
+
+    private static void awaitThat(String what, BooleanSupplier condition) {
         assertThat(Flux.interval(Duration.ofMillis(10))
                         .onBackpressureDrop()
                         .take(LIMIT)
-                        .any(tick -> !CountingLeakDetector.anyOpenInTheSdk())
+                        .any(tick -> condition.getAsBoolean())
                         .block())
-                .as("the SDK has released what it has received")
+                .as(what)
                 .isTrue();
     }
 
