@@ -2,7 +2,6 @@ package io.tidemark.pipeline;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.failure.Detour;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Hooks;
@@ -34,15 +33,8 @@ final class LateFailures implements Consumer<Throwable> {
     @Override
     public void accept(Throwable late) {
         Throwable failure = Exceptions.unwrap(late);
-        if (!(failure instanceof Detour) && !isLateAnswer(failure) && ExitCode.of(failure) == ExitCode.BUG) {
+        if (!(failure instanceof Detour) && ExitCode.of(failure) == ExitCode.BUG) {
             bugs.accept(late);
         }
-    }
-
-    /** A library's request may fail just as it is cancelled. Its exception then passes by the step that would give it a meaning. */
-    private static boolean isLateAnswer(Throwable failure) {
-        return failure instanceof CompletionException
-                && failure.getCause() instanceof Exception cause
-                && !cause.getClass().getName().startsWith("java.lang.");
     }
 }

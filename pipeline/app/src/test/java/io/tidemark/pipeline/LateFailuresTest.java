@@ -6,10 +6,8 @@ import io.tidemark.pipeline.backup.pack.EarlierLost;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.request.SourceLost;
 import io.tidemark.sinks.StoreUnavailable;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,17 +45,6 @@ final class LateFailuresTest {
         running.get(3).error(bug);
 
         assertThat(reported).hasValue(first);
-        assertThat(logged).containsExactly(bug);
-    }
-
-    @Test
-    void refusalOfARequestThatWasCancelled_isNotLogged() {
-        new LateFailures(logged::add).install();
-        CompletionException bug = new CompletionException(new IllegalStateException("a bug"));
-
-        Operators.onErrorDropped(new CompletionException(new IOException("404")), Context.empty());
-        Operators.onErrorDropped(bug, Context.empty());
-
         assertThat(logged).containsExactly(bug);
     }
 

@@ -13,7 +13,9 @@ import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -76,6 +78,27 @@ final class S3Failure {
         String right() {
             return action + " on " + where + also;
         }
+    }
+
+    /** Sends a request, and returns its answer or its translated error. Cancelling the result cancels the request. */
+    <T> CompletableFuture<T> translating(Request asked, Supplier<CompletableFuture<T>> request) {
+        CompletableFuture<T> sent;
+        try {
+            sent = request.get();
+        } catch (RuntimeException notSent) {
+            return CompletableFuture.failedFuture(of(asked, notSent));
+        }
+        CompletableFuture<T> translated = new CompletableFuture<>();
+        var unused = sent.handle((answer, error) -> error == null
+                        ? translated.complete(answer)
+                        : translated.completeExceptionally(of(asked, error)))
+                .exceptionally(translated::completeExceptionally);
+        var unusedToo = translated.whenComplete((answer, error) -> {
+            if (translated.isCancelled()) {
+                sent.cancel(true);
+            }
+        });
+        return translated;
     }
 
     Throwable of(Request asked, Throwable thrown) {

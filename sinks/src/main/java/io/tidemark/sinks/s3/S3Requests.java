@@ -115,9 +115,9 @@ final class S3Requests {
         });
     }
 
+    /** If a future fails just as it is cancelled, Reactor drops its error before any operator sees it. So the future itself has the translated one. */
     private <T> Mono<T> once(Request asked, Supplier<CompletableFuture<T>> request) {
-        return Mono.fromFuture(request)
-                .onErrorMap(error -> failure.of(asked, error))
+        return Mono.fromFuture(() -> failure.translating(asked, request))
                 .subscribeOn(tools.files())
                 .publishOn(tools.files());
     }
