@@ -4,13 +4,19 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Finds what {@code ALTER SYSTEM} has changed since the backup. WAL does not have these changes, so a restore in place undoes them. */
+/** Finds what {@code ALTER SYSTEM} has set or reset since the backup. WAL does not have these changes, so a restore in place undoes them. */
 final class LaterSettings {
+    /** PostgreSQL writes this at the top of {@code postgresql.auto.conf}. A backup may lack that file. */
+    private static final String AUTO_CONF_HEADING = "# It will be overwritten by the ALTER SYSTEM command.";
+
     private LaterSettings() {}
 
     /**
@@ -25,22 +31,27 @@ final class LaterSettings {
         if (!Files.isReadable(file)) {
             return Optional.empty();
         }
-        List<String> old =
-                List.of(AutoConf.rewrite(Files.readAllBytes(file), planned, "").content());
-        List<String> names = old.get(0)
-                .lines()
+        String now = Files.readString(file, StandardCharsets.ISO_8859_1);
+        List<String> replaced = new ArrayList<>(ofBackup);
+        int last = replaced.size() - 1;
+        String then = last >= 0 && replaced.get(last).contains(AUTO_CONF_HEADING) ? replaced.remove(last) : "";
+        replaced.add(now);
+        // ALTER SYSTEM RESET removes the line, so only the backup's file has that name.
+        List<String> names = Stream.concat(now.lines(), then.lines())
                 .map(AutoConf::name)
                 .filter(name -> !name.isEmpty()
                         && !name.startsWith("recovery_")
                         && planned.stream().noneMatch(one -> one.name().equals(name)))
                 .distinct()
-                .filter(name -> !AutoConf.line(name, old)
-                        .map(AutoConf::value)
-                        .equals(AutoConf.line(name, ofBackup).map(AutoConf::value)))
+                .filter(name -> !value(name, replaced).equals(value(name, ofBackup)))
                 .toList();
         return names.isEmpty()
                 ? Optional.empty()
                 : Optional.of("ALTER SYSTEM has changed these settings since the backup, and the restore undoes that: "
-                        + String.join(", ", names) + ". The old directory keeps their values in postgresql.auto.conf");
+                        + String.join(", ", names) + ". The old directory keeps its postgresql.auto.conf");
+    }
+
+    private static Optional<String> value(String name, List<String> files) {
+        return AutoConf.line(name, files).map(AutoConf::value);
     }
 }
