@@ -61,6 +61,7 @@ public final class ServerManifest implements AutoCloseable {
     private Spill.@Nullable Run run;
     private long length;
     private boolean sizesAlone;
+    private boolean isWrittenHere;
     private @Nullable InputStream reading;
     private @Nullable FileCut cut;
 
@@ -73,6 +74,11 @@ public final class ServerManifest implements AutoCloseable {
     /** Returns what the manifest does not name, even if the server has sent it. */
     Exclusions exclusions() {
         return exclusions;
+    }
+
+    /** Says that Tidemark writes the manifest, and never lists an excluded file. It then needs no shorter copy. */
+    void writtenHere() {
+        isWrittenHere = true;
     }
 
     /** Accepts files without a checksum. A server that sends its data always names one. */
@@ -105,7 +111,7 @@ public final class ServerManifest implements AutoCloseable {
         run = writer.end();
         requireChecksum();
         try {
-            if (!exclusions.paths().isEmpty()) {
+            if (!isWrittenHere && !exclusions.paths().isEmpty()) {
                 leaveOut();
             }
             try (JsonReader in = new JsonReader(new InputStreamReader(content(), StandardCharsets.UTF_8))) {

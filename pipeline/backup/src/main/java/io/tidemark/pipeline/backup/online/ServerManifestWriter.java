@@ -33,6 +33,7 @@ public final class ServerManifestWriter {
 
     ServerManifestWriter(ServerManifest into, OnlineServer server) {
         this.into = into;
+        into.writtenHere();
         boolean second = server.postgres() >= SECOND_VERSION;
         add("{ \"PostgreSQL-Backup-Manifest-Version\": " + (second ? 2 : 1) + ",\n"
                 + (second ? "\"System-Identifier\": " + server.system() + ",\n" : "") + "\"Files\": [");
