@@ -75,7 +75,7 @@ public final class ArchiveBench implements AutoCloseable {
     CaptureMemory captures = CaptureMemory.none();
     OutageMemory outages = OutageMemory.none();
     RepositoryOutages repositoryOutages = RepositoryOutages.none();
-    TimeMarks histories = TimeMarks.none();
+    TimeMarks histories = new NoMarks();
     SystemIdentifier system = SYSTEM_ID;
     WalSegmentSize segmentSize = WalSegmentSize.MIN;
     int postgres = 17;

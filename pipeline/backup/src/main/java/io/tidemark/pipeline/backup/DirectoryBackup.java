@@ -15,6 +15,7 @@ import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
@@ -22,7 +23,6 @@ import io.tidemark.pipeline.backup.server.ConfigurationSearch;
 import io.tidemark.pipeline.backup.server.NeededFiles;
 import io.tidemark.pipeline.backup.source.BackupSource;
 import io.tidemark.pipeline.backup.source.DataDirectory;
-import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.backup.source.SourceReading;
 import io.tidemark.pipeline.backup.source.StoppedFinalCheck;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
@@ -196,7 +196,7 @@ public final class DirectoryBackup {
     private <T> T with(Path path, Work<T> work) {
         try {
             DataDirectory directory = DataDirectory.inspect(path);
-            Exclusions exclusions = Exclusions.of(parts.settings().excluded());
+            Exclusions exclusions = parts.settings().excluded();
             if (!exclusions.paths().isEmpty()) {
                 exclusions.requireKept(directory.root(), NeededFiles.in(directory.root(), listed));
             }

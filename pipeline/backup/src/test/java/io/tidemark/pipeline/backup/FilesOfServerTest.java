@@ -12,7 +12,7 @@ import io.tidemark.pipeline.backup.online.ServerManifest;
 import io.tidemark.pipeline.backup.piece.Piece.Chunk;
 import io.tidemark.pipeline.backup.piece.TornPages;
 import io.tidemark.pipeline.backup.request.BackupResult;
-import io.tidemark.pipeline.backup.source.Exclusions;
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;

@@ -11,19 +11,4 @@ public interface TimeMarks {
 
     /** Sets a mark to the present time, and returns whether that was possible. */
     boolean mark(String subject);
-
-    /** Returns marks that remember nothing. */
-    static TimeMarks none() {
-        return new TimeMarks() {
-            @Override
-            public Optional<Instant> markedAt(String subject) {
-                return Optional.empty();
-            }
-
-            @Override
-            public boolean mark(String subject) {
-                return false;
-            }
-        };
-    }
 }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.postgres.CurrentLogFiles;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.postgres.ServerUnit;
@@ -119,19 +120,11 @@ public record LocalServer(Path dataDirectory, String connection) {
 
     /** Returns the directory of the log collector, relative to the data directory; empty if there is none in it. Blocks. */
     Optional<String> logDirectory() {
-        try {
-            // Each line has a format, a blank and a path.
-            return Files.readAllLines(dataDirectory.resolve("current_logfiles")).stream()
-                    .map(line -> dataDirectory
-                            .resolve(line.substring(line.indexOf(' ') + 1))
-                            .resolve("..")
-                            .normalize())
-                    .filter(logs -> logs.startsWith(dataDirectory) && !logs.equals(dataDirectory))
-                    .map(logs -> dataDirectory.relativize(logs).toString())
-                    .findFirst();
-        } catch (IOException noCollector) {
-            return Optional.empty();
-        }
+        return CurrentLogFiles.of(dataDirectory).values().stream()
+                .map(file -> file.resolve("..").normalize())
+                .filter(logs -> logs.startsWith(dataDirectory) && !logs.equals(dataDirectory))
+                .map(logs -> dataDirectory.relativize(logs).toString())
+                .findFirst();
     }
 
     /** Patroni keeps this file in the data directory, and writes PostgreSQL's settings itself. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.extras.support;
 
+import io.tidemark.pipeline.postgres.CurrentLogFiles;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +15,6 @@ import java.util.regex.Pattern;
 public final class ServerLogs {
     private static final int TAIL_BYTES = 4 << 20;
     private static final int MOST_LINES = 50;
-    private static final String STDERR = "stderr ";
 
     /** PostgreSQL begins the further lines of a statement with a tab, so those never match. */
     private static final Pattern OURS =
@@ -24,22 +24,11 @@ public final class ServerLogs {
 
     /** Returns the file to which a server writes its log; empty if that is not known, or no file. */
     public static Optional<Path> of(Path dataDirectory) {
-        return collected(dataDirectory)
+        return Optional.ofNullable(CurrentLogFiles.of(dataDirectory).get("stderr"))
                 .or(() -> PostmasterPid.ifReadable(dataDirectory)
                         .flatMap(PostmasterPid::pid)
                         .flatMap(pid -> standardError(pid, dataDirectory)))
                 .filter(Files::isRegularFile);
-    }
-
-    private static Optional<Path> collected(Path dataDirectory) {
-        try {
-            return Files.readAllLines(dataDirectory.resolve("current_logfiles")).stream()
-                    .filter(line -> line.startsWith(STDERR))
-                    .map(line -> dataDirectory.resolve(line.substring(STDERR.length())))
-                    .findFirst();
-        } catch (IOException noCollector) {
-            return Optional.empty();
-        }
     }
 
     /** After a crash, another program may have the server's process id. */

@@ -16,7 +16,6 @@ import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.run.BackupRun;
-import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.backup.source.SourceWalk;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
@@ -235,11 +234,7 @@ public final class FilePieces implements ServerPieces {
     private LiveWalk walk(Consumer<String> warnings) throws IOException {
         String version = "PG_" + server.postgres() + "_" + PgControl.read(root).catalogVersion();
         return new LiveWalk(
-                root,
-                reading.tablespaces(),
-                version,
-                Exclusions.of(parts.settings().excluded()),
-                warnings);
+                root, reading.tablespaces(), version, parts.settings().excluded(), warnings);
     }
 
     private void leftOut(String warning) {

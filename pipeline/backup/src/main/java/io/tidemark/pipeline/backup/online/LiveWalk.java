@@ -4,7 +4,7 @@ import io.tidemark.pipeline.backup.piece.FileStat;
 import io.tidemark.pipeline.backup.piece.SourceEntry;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
-import io.tidemark.pipeline.backup.source.Exclusions;
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.backup.source.LeftOut;
 import io.tidemark.pipeline.backup.source.OpenDirectory;
 import io.tidemark.pipeline.backup.source.SourceWalk;

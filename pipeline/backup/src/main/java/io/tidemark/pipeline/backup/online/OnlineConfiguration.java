@@ -8,7 +8,6 @@ import io.tidemark.pipeline.backup.server.ConfigurationSearch;
 import io.tidemark.pipeline.backup.server.FoundConfiguration;
 import io.tidemark.pipeline.backup.server.HostFiles;
 import io.tidemark.pipeline.backup.server.NeededFiles;
-import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,11 +46,11 @@ public final class OnlineConfiguration {
 
     /** Fails if {@code backup.exclude} names one of these files. {@link OnlineReading} checks the tablespaces, when the server names them. */
     public static void requireKept(BackupSettings settings, OnlineKeys keys, FoundConfiguration configuration) {
-        if (settings.excluded().isEmpty()) {
+        if (settings.excluded().paths().isEmpty()) {
             return;
         }
         StoredConfiguration stored = configuration.stored();
-        Exclusions.of(settings.excluded())
+        settings.excluded()
                 .requireKept(
                         stored == null ? keys.server().dataDirectory().orElse(null) : stored.dataDirectory(),
                         NeededFiles.of(

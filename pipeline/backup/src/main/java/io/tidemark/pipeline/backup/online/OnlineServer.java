@@ -8,7 +8,6 @@ import io.tidemark.pipeline.backup.piece.ClusterShape;
 import io.tidemark.pipeline.backup.piece.FileProgress.Pages;
 import io.tidemark.pipeline.backup.server.FoundConfiguration;
 import io.tidemark.pipeline.backup.server.NeededFiles;
-import io.tidemark.pipeline.backup.source.DataDirectory;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.FileMode;
@@ -141,7 +140,7 @@ public record OnlineServer(
         Path directory = dataDirectory().orElse(null);
         Path place = Path.of(location);
         return directory != null && place.startsWith(directory) && !place.equals(directory)
-                ? DataDirectory.pathBelow(directory, place)
+                ? FilePath.relativeTo(directory, place)
                 : null;
     }
 

@@ -14,7 +14,7 @@ import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.piece.Piece.Chunk;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.request.BackupSettings;
-import io.tidemark.pipeline.backup.source.Exclusions;
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.DigestStage;
@@ -68,7 +68,7 @@ public final class ServerManifest implements AutoCloseable {
     public ServerManifest(BackupSettings settings, RandomGenerator random) {
         this.spill = new Spill(settings.spillDirectory(), random);
         this.entries = new EntrySort(spill, settings.sortBytes());
-        this.exclusions = Exclusions.of(settings.excluded());
+        this.exclusions = settings.excluded();
     }
 
     /** Returns what the manifest does not name, even if the server has sent it. */

@@ -11,7 +11,7 @@ import io.tidemark.pipeline.backup.piece.SourceEntry;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.piece.TornPages;
-import io.tidemark.pipeline.backup.source.Exclusions;
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.IntegrityFailed;

@@ -17,7 +17,6 @@ import java.util.List;
  * @param spillDirectory where the rest of a long manifest waits, encrypted under a key that only this process has
  * @param tool name and version of this program, stored with each object
  * @param format of the manifest, and so of new page lists
- * @param excluded relative to the data directory
  */
 public record BackupSettings(
         int level,
@@ -28,7 +27,7 @@ public record BackupSettings(
         Path spillDirectory,
         String tool,
         BackupFormat format,
-        List<String> excluded) {
+        Exclusions excluded) {
     /** The memory for one chunk, as it was read and compressed. */
     public static final int SLOT_BYTES = 2 * ChunkReference.MAX_CHUNK_BYTES + (16 << 10);
 
@@ -57,7 +56,16 @@ public record BackupSettings(
             int sortBytes,
             Path spillDirectory,
             String tool) {
-        this(level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, BackupFormat.FIRST, List.of());
+        this(
+                level,
+                chunksInFlight,
+                packBytes,
+                uploads,
+                sortBytes,
+                spillDirectory,
+                tool,
+                BackupFormat.FIRST,
+                Exclusions.NONE);
     }
 
     /** Settings that upload one pack at a time. */
@@ -96,7 +104,15 @@ public record BackupSettings(
 
     public BackupSettings excluding(List<String> paths) {
         return new BackupSettings(
-                level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, format, paths);
+                level,
+                chunksInFlight,
+                packBytes,
+                uploads,
+                sortBytes,
+                spillDirectory,
+                tool,
+                format,
+                Exclusions.of(paths));
     }
 
     /** Returns the share of a memory budget for the parts of uploads to buckets. */

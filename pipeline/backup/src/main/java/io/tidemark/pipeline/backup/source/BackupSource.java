@@ -4,6 +4,7 @@ import io.tidemark.pipeline.backup.piece.SourceEntry;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.request.BackupPlan;
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;

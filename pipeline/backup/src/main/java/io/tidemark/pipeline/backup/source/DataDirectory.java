@@ -181,7 +181,7 @@ public record DataDirectory(
                 location,
                 content.toRealPath(),
                 FileStat.of(location),
-                inside ? pathBelow(root, location) : null);
+                inside ? FilePath.relativeTo(root, location) : null);
     }
 
     // Each file must be reachable in one way only. Otherwise the backup would contain it twice, or a restore would
@@ -230,19 +230,5 @@ public record DataDirectory(
             }
         }
         return null;
-    }
-
-    /** Returns the path relative to {@code root}. */
-    public static FilePath pathBelow(Path root, Path below) {
-        FilePath path = null;
-        for (int i = root.getNameCount() + 1; i <= below.getNameCount(); i++) {
-            Path part = root.resolve(root.relativize(below).subpath(0, i - root.getNameCount()));
-            FilePath name = FilePath.nameOf(part);
-            path = path == null ? name : path.child(name);
-        }
-        if (path == null) {
-            throw new IllegalStateException(below + " taken for something in " + root);
-        }
-        return path;
     }
 }

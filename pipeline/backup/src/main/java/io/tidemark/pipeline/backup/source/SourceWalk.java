@@ -5,6 +5,7 @@ import io.tidemark.pipeline.backup.piece.SourceEntry;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceLink;
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.LinkTarget;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;

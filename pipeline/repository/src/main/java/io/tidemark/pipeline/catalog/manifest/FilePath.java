@@ -57,6 +57,20 @@ public final class FilePath implements Comparable<FilePath> {
         return new FilePath(Arrays.copyOfRange(whole, start, whole.length));
     }
 
+    /** Returns the path of an entry below {@code root}, relative to it. */
+    public static FilePath relativeTo(Path root, Path below) {
+        FilePath path = null;
+        for (int i = root.getNameCount() + 1; i <= below.getNameCount(); i++) {
+            Path part = root.resolve(root.relativize(below).subpath(0, i - root.getNameCount()));
+            FilePath name = nameOf(part);
+            path = path == null ? name : path.child(name);
+        }
+        if (path == null) {
+            throw new IllegalStateException(below + " taken for something in " + root);
+        }
+        return path;
+    }
+
     /** Returns the path of {@code below} in this directory. */
     public FilePath child(FilePath below) {
         byte[] joined = Arrays.copyOf(raw, raw.length + 1 + below.raw.length);

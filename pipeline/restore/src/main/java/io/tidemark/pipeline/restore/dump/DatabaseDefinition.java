@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.dump;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.restore.dump.SqlText.constant;
-import static io.tidemark.pipeline.restore.dump.SqlText.quoted;
+import static io.tidemark.pipeline.restore.scratch.SqlText.constant;
+import static io.tidemark.pipeline.restore.scratch.SqlText.quoted;
 
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;

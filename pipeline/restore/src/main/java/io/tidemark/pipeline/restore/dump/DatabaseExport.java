@@ -11,6 +11,7 @@ import io.tidemark.pipeline.restore.scratch.ClosedDatabases;
 import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.PgDump;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import io.tidemark.pipeline.restore.tde.DatabaseKeys;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;

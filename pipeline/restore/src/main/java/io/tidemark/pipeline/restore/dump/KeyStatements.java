@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.dump;
 
-import static io.tidemark.pipeline.restore.dump.SqlText.constant;
-import static io.tidemark.pipeline.restore.dump.SqlText.quoted;
+import static io.tidemark.pipeline.restore.scratch.SqlText.constant;
+import static io.tidemark.pipeline.restore.scratch.SqlText.quoted;
 
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
 import io.tidemark.pipeline.json.Json;

@@ -66,7 +66,7 @@ public final class Amcheck {
         this.server = server;
         this.depth = depth;
         this.sessions = sessions;
-        this.ownSchema = SourceTable.quoted(String.valueOf(server.place().root().getFileName()));
+        this.ownSchema = SqlText.quoted(String.valueOf(server.place().root().getFileName()));
     }
 
     /**

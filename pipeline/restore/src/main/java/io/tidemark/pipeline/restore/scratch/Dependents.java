@@ -126,7 +126,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
         List<View> views = new ArrayList<>();
         for (QueryResult.Row row : awaitList(session.rows(lost + VIEWS))) {
             views.add(new View(
-                    SourceTable.quoted(value(row, 0)) + "." + SourceTable.quoted(value(row, 1)),
+                    SqlText.quoted(value(row, 0)) + "." + SqlText.quoted(value(row, 1)),
                     value(row, 2),
                     value(row, 3).equals("t")));
         }
@@ -155,7 +155,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
     String script(PgDump dump, Definitions definitions) throws IOException {
         StringBuilder script = new StringBuilder();
         for (ForeignKey key : foreignKeys) {
-            String name = SourceTable.quoted(key.name());
+            String name = SqlText.quoted(key.name());
             String comment = key.comment() == null
                     ? ""
                     : "COMMENT ON CONSTRAINT " + name + " ON " + key.table() + " IS " + literal(key.comment()) + "; ";

@@ -66,7 +66,7 @@ record SourceSequence(String name, String lookup, long increment, long last, boo
         List<SourceSequence> found = new ArrayList<>();
         for (QueryResult.Row row :
                 awaitList(session.rows(String.format(Locale.ROOT, USED, ScriptText.relations(tables))))) {
-            String name = SourceTable.quoted(value(row, 0)) + "." + SourceTable.quoted(value(row, 1));
+            String name = SqlText.quoted(value(row, 0)) + "." + SqlText.quoted(value(row, 1));
             String lookup = row.text(3) == null
                     ? literal(name)
                     : "coalesce(pg_get_serial_sequence(" + literal(value(row, 3)) + ", " + literal(value(row, 4))

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.scratch;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
+import static io.tidemark.pipeline.restore.scratch.SqlText.quoted;
 
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -99,10 +100,6 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
             throw new RefusedForSafety("a temporary table has no rows in a backup");
         }
         return new SourceTable(database, members.get(0).name(), members, columns);
-    }
-
-    static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 
     /** Fails unless the backup has all rows of the table. */

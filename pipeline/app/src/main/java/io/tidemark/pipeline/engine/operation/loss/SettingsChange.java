@@ -2,8 +2,8 @@ package io.tidemark.pipeline.engine.operation.loss;
 
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
+import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.backup.server.NeededFiles;
-import io.tidemark.pipeline.backup.source.Exclusions;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;

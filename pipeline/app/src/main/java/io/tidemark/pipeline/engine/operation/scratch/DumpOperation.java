@@ -48,10 +48,7 @@ public record DumpOperation(
 
     private Done run(SmallRestore small, RestoreRequest request, DatabaseExport export, @Nullable Path pgDump) {
         try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
-            RestorePlan whole = copy.planForRows(request);
-            if (whole.keys() != null) {
-                export.output().requirePlaintextAllowed();
-            }
+            RestorePlan whole = copy.planForExport(request, export.output()::requirePlaintextAllowed);
             RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(List.of()));
             Path server = copy.requirePossible(plan);
             Path dump = copy.programs()

@@ -75,10 +75,7 @@ public record ExtractOperation(
             @Nullable TurningPoint point,
             @Nullable Path pgDump) {
         try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
-            RestorePlan whole = copy.planForRows(request);
-            if (whole.keys() != null) {
-                export.file().requirePlaintextAllowed();
-            }
+            RestorePlan whole = copy.planForExport(request, export.file()::requirePlaintextAllowed);
             RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(export.tables()));
             Path server = copy.requirePossible(plan);
             Path dump = export.format() == TableExport.Format.CSV

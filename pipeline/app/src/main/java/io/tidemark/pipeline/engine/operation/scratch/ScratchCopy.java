@@ -82,7 +82,20 @@ final class ScratchCopy implements AutoCloseable {
         return plan;
     }
 
-    /** Plans the same for taking rows out, which do not depend on pg_tde's keys. If the scratch server would lack one, it gets keys of its own. */
+    /**
+     * Plans a copy whose rows are written out.
+     *
+     * @param requirePlaintextAllowed runs if pg_tde encrypts the cluster, and fails if the output may not have its rows
+     */
+    RestorePlan planForExport(RestoreRequest request, Runnable requirePlaintextAllowed) {
+        RestorePlan plan = planForRows(request);
+        if (plan.keys() != null) {
+            requirePlaintextAllowed.run();
+        }
+        return plan;
+    }
+
+    /** Plans a copy for taking rows out, which do not depend on pg_tde's keys. If the scratch server would lack one, it gets keys of its own. */
     RestorePlan planForRows(RestoreRequest request) {
         if (request.destination().keys().principalKey() != null) {
             return plan(request);

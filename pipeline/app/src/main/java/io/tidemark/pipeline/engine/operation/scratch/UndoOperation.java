@@ -55,10 +55,7 @@ public record UndoOperation(
     private Undone run(SmallRestore small, RestoreRequest request, long xid, Undo.Request asked) {
         try (ScratchCopy before = new ScratchCopy(site, restore, rules, audience);
                 RowTrail trail = new RowTrail(before.place().root())) {
-            RestorePlan whole = before.planForRows(request);
-            if (whole.keys() != null) {
-                asked.file().requirePlaintextAllowed();
-            }
+            RestorePlan whole = before.planForExport(request, asked.file()::requirePlaintextAllowed);
             LoggedTransaction transaction =
                     LoggedTransaction.find(whole, xid, whole.draft().replayEnd().plus(-1), trail);
             if (!transaction.commit().equals(whole.draft().stop().reached())) {

@@ -1,15 +1,15 @@
-package io.tidemark.pipeline.restore.dump;
+package io.tidemark.pipeline.restore.scratch;
 
-/** Quotes names and texts for statements that a person copies into a shell. Pure. */
-final class SqlText {
+/** Quotes names and texts for SQL statements. Pure. */
+public final class SqlText {
     private SqlText() {}
 
-    static String quoted(String name) {
+    public static String quoted(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 
-    /** Returns a constant on one line, which no setting changes. Dollar quotes stay readable within the quotes of the shell. */
-    static String constant(String text) {
+    /** Returns a constant on one line, which no setting changes. Dollar quotes stay readable in commands for a shell. */
+    public static String constant(String text) {
         if (text.chars().noneMatch(c -> c == '$' || c < ' ')) {
             return "$$" + text + "$$";
         }

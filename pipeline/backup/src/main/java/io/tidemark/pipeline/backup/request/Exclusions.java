@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.backup.source;
+package io.tidemark.pipeline.backup.request;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -56,7 +56,7 @@ public record Exclusions(List<FilePath> paths) {
         if (!place.startsWith(root) || place.equals(root)) {
             return;
         }
-        FilePath needed = DataDirectory.pathBelow(root, place);
+        FilePath needed = FilePath.relativeTo(root, place);
         for (FilePath excluded : paths) {
             if (needed.equals(excluded) || needed.isBelow(excluded) || excluded.isBelow(needed)) {
                 throw new RefusedForSafety(
