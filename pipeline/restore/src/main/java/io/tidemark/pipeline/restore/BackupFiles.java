@@ -91,7 +91,7 @@ record BackupFiles(
                 .onErrorMap(FirstFailure::of);
     }
 
-    /** Over a stopped cluster, each file is compared with what is there. */
+    /** {@code --delta} uses no batches, because it compares each file with the one that is already on the disk. */
     private boolean isWrittenInBatch(StoredFile file) {
         return file.relation() != null
                 && file.size() <= BATCHED_BYTES

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options with which {@code extract} writes a whole database, and what it prints then. */
+/** The options of {@code extract} for dumping a whole database. This class also runs the dump and prints its report. */
 final class DumpOptions {
     private static final String DRY_RUN = "--dry-run";
 
@@ -43,9 +43,9 @@ final class DumpOptions {
     boolean dryRun;
 
     /**
-     * What the user wants, besides these options.
+     * The values of the other options of {@code extract}.
      *
-     * @param databases the one that the user has named, if any
+     * @param databases the value of {@code --database}; empty if it was not given
      */
     record Wanted(
             List<String> databases,

@@ -94,7 +94,7 @@ final class TarPieces {
 
     private @Nullable Piece begun(TarEntry entry) {
         FilePath path = path(entry);
-        // The server sends all files, whatever the setting says.
+        // The server does not know backup.exclude and sends all files, so the excluded ones are skipped here.
         skips = entry.kind() == TarEntry.Kind.DIRECTORY ? exclusions.coverParentOf(path) : exclusions.cover(path);
         if (skips) {
             return null;

@@ -68,7 +68,7 @@ final class ColumnLibraries {
                 .toList();
     }
 
-    /** Lets the server load each library, and returns a sentence for each failure. A file may be there, and lack what it needs itself. */
+    /** Asks the server to load each library, and returns a message for each failure. An installed library fails if one that it depends on is missing. */
     List<String> notLoaded() {
         List<String> failures = new ArrayList<>();
         libraries.forEach((library, users) -> users.functions().stream()

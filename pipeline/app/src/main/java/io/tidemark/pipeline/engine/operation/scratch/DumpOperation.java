@@ -14,13 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one whole database out of a scratch copy. A dry run restores only its catalogs, unless the scope says otherwise. */
+/** Restores one database on a scratch server, and dumps it. A dry run restores only its catalogs, unless {@code --whole-database} is given. */
 public record DumpOperation(
         Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
     /**
-     * What was written, and from which state of the cluster.
+     * The dump, and the backup and WAL position that it was made from.
      *
-     * @param pgDump the program that has written it
+     * @param pgDump the {@code pg_dump} that wrote the dump
      */
     public record Done(
             DatabaseExport.Dumped dumped,
@@ -40,7 +40,8 @@ public record DumpOperation(
             throw new UsageError("it is not known which database to write", "name it: --database NAME");
         }
         export.output().requireWritable();
-        // A second try must never follow a part of a dump, and none follows a restore of the whole database.
+        // A small restore may fail and start again, which would write a second dump after half of the first.
+        // So a real run restores the whole database at once.
         SmallRestore small = new SmallRestore(
                 export.run() == DatabaseExport.Run.DRY ? scope : CopyScope.WHOLE_DATABASE, audience, site.cpu());
         return small.run(() -> run(small, request, export, pgDump));
