@@ -111,13 +111,13 @@ final class Delivery {
     }
 
     /**
-     * A segment out.
+     * A segment out, from its plaintext on. The stages of {@code SealedReading.out} come before. They may have run long ago, if the daemon has
+     * fetched the segment ahead.
      *
      * @param rewrite changes the WAL of a restored copy, where its tablespaces or its principal key are not those of the origin
      */
     private Mono<Void> out(
             FoundFile found, FetchRequest request, UnaryOperator<Flux<ByteBuf>> rewrite, DurableFile file) {
-        // WalFileReader gets, decrypts, expands and checks the file, in whichever form the repository has it.
         return Flux.defer(found.plaintext())
                 .transform(wal -> cutAtBranchPoint(wal, request))
                 .transform(rewrite)

@@ -72,11 +72,11 @@ public final class ChunkWork implements AutoCloseable {
      *
      * @param known what an earlier backup has of the file
      */
-    public Chunk done(Chunk chunk, KnownFile known) {
+    public Chunk done(Chunk chunk, KnownFile known, Stages stages) {
         Tools kept = idle.poll();
         Tools tools = kept == null ? new Tools(newDigests.get(), level, pageBytes) : kept;
         try {
-            return chunk.with(findings(chunk, known, tools));
+            return chunk.with(stages.apply(() -> decrypt(chunk, known, tools)));
         } finally {
             idle.add(tools);
             // If the backup is cancelled, this object is closed while threads still work. Each of them then closes
@@ -99,25 +99,49 @@ public final class ChunkWork implements AutoCloseable {
         }
     }
 
-    /** The pages that were not read are zeros in the slot, which pass the decryption and the checks. */
-    private Findings patched(Chunk chunk, PagePatch patch, Tools tools) {
+    /** Leads a chunk through its stages. Each stage returns a type that offers only the next one. */
+    @FunctionalInterface
+    public interface Stages {
+        Findings apply(Read chunk);
+    }
+
+    /** A chunk as it was read. If only some pages were read, the others are zeros in the slot, which pass the decryption and the checks. */
+    @FunctionalInterface
+    public interface Read {
+        /** Removes pg_tde's encryption, if there is any and its key is known. */
+        Decrypted decrypt();
+    }
+
+    @FunctionalInterface
+    public interface Decrypted {
+        /** Computes the digests of the pages, and checks their checksums. */
+        Checked check();
+    }
+
+    @FunctionalInterface
+    public interface Checked {
+        /** Compresses the pages that no earlier backup has. */
+        Findings compress();
+    }
+
+    private Decrypted decrypt(Chunk chunk, KnownFile known, Tools tools) {
+        PagePatch patch = chunk.patch();
+        List<PageSpan> bare = patch != null && patch.plan().changed() == 0 ? List.of() : opened(chunk, tools);
+        return () -> patch == null ? check(chunk, known, bare, tools) : checkPatch(chunk, patch, bare, tools);
+    }
+
+    private Checked checkPatch(Chunk chunk, PagePatch patch, List<PageSpan> bare, Tools tools) {
         PagePlan plan = patch.plan();
-        List<PageSpan> bare = plan.changed() == 0 ? List.of() : opened(chunk, tools);
         byte[] plain = chunk.slot().plain();
         List<FailedPage> failed = plan.changed() > 0 && chunk.file().checksPages()
                 ? failed(chunk, plain, tools, page -> false)
                 : List.of();
         long[] digests =
                 patch.digests(page -> tools.digests.entry(kind, ByteBuffer.wrap(plain, page * pageBytes, pageBytes)));
-        return new Findings(partly(chunk, plan, tools), patch.bare(bare), digests, failed);
+        return () -> new Findings(partly(chunk, plan, tools), patch.bare(bare), digests, failed);
     }
 
-    private Findings findings(Chunk chunk, KnownFile known, Tools tools) {
-        PagePatch patch = chunk.patch();
-        if (patch != null) {
-            return patched(chunk, patch, tools);
-        }
-        List<PageSpan> bare = opened(chunk, tools);
+    private Checked check(Chunk chunk, KnownFile known, List<PageSpan> bare, Tools tools) {
         long[] digests = chunk.file().keepsPageList() ? digests(kind, chunk, tools) : new long[0];
         // The pages of a damaged file are checked in another form than they are stored.
         IntPredicate isProven = page -> page < digests.length
@@ -127,7 +151,7 @@ public final class ChunkWork implements AutoCloseable {
         List<FailedPage> failed = chunk.file().checksPages() && chunk.encryption() != Encryption.CLOSED
                 ? failed(chunk, pages(chunk, tools), tools, isProven)
                 : List.of();
-        return new Findings(storing(chunk, known, digests, tools), bare, digests, failed);
+        return () -> new Findings(storing(chunk, known, digests, tools), bare, digests, failed);
     }
 
     private Storing storing(Chunk chunk, KnownFile known, long[] digests, Tools tools) {

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.stage.FactsFrame;
 import java.nio.charset.StandardCharsets;
@@ -61,10 +60,9 @@ public final class NewPack {
         return number;
     }
 
-    /** Returns the content, which always has the same bytes. Must not be used after {@link #release}. The first call reads all of it. */
-    public SealedBody body() {
-        Facts all = facts();
-        return SealedBody.ofFrames(() -> Flux.fromIterable(slabs).map(ByteBuf::retainedDuplicate), () -> all);
+    /** Returns the compressed chunks, given. They are the same at each call. Must not be used after {@link #release}. */
+    public Flux<ByteBuf> frames() {
+        return Flux.fromIterable(slabs).map(ByteBuf::retainedDuplicate);
     }
 
     /** Returns the length of the sealed object in bytes. */
@@ -73,7 +71,8 @@ public final class NewPack {
         return SealGeometry.sealedLength(length + FactsFrame.HEADER_BYTES + json + FactsFrame.FOOTER_BYTES);
     }
 
-    private synchronized Facts facts() {
+    /** Returns the metadata. The first call reads all of the content. */
+    public synchronized Facts facts() {
         if (withDigest == null) {
             throw new IllegalStateException("pack " + number + " is still being filled");
         }

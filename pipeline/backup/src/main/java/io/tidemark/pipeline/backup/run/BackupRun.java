@@ -3,27 +3,20 @@ package io.tidemark.pipeline.backup.run;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
-import static io.tidemark.sinks.SideBySide.sideBySide;
-import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.pack.ChunkWork;
-import io.tidemark.pipeline.backup.pack.EarlierLost;
 import io.tidemark.pipeline.backup.pack.EncryptionDetector;
 import io.tidemark.pipeline.backup.pack.EntrySort;
-import io.tidemark.pipeline.backup.pack.NewPack;
 import io.tidemark.pipeline.backup.pack.Packing;
 import io.tidemark.pipeline.backup.pack.SortedEntry;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
-import io.tidemark.pipeline.backup.parent.KnownFile;
 import io.tidemark.pipeline.backup.piece.ChunkSlot;
 import io.tidemark.pipeline.backup.piece.FinalCheck;
 import io.tidemark.pipeline.backup.piece.Piece;
-import io.tidemark.pipeline.backup.piece.Piece.Chunk;
-import io.tidemark.pipeline.backup.piece.Tally;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupResult;
@@ -55,7 +48,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +66,7 @@ import reactor.core.publisher.Mono;
  *
  * <ol>
  *   <li>{@link #begin} chooses an earlier backup to build on, and says in every repository that this backup runs ({@link Intents}).
- *   <li>{@link #store} finds out how each file is encrypted ({@link EncryptionDetector}), then checks and compresses its chunks, several at once ({@link ChunkWork}).
- *   <li>It puts the chunks into packs ({@link Packing}), and uploads each pack to all repositories ({@link TargetSet}).
+ *   <li>{@link #store} turns the files into packs, and uploads each pack to all repositories ({@link BackupFlow}).
  *   <li>{@link #publish} compares the result with its source once more ({@link FinalCheck}) and uploads the manifest. Only now the backup exists.
  * </ol>
  *
@@ -179,8 +170,8 @@ public final class BackupRun implements AutoCloseable {
      * @param pieces in the order of reading, each file's chunks in a row; read as fast as packs are uploaded
      */
     public Mono<Void> store(Flux<? extends Piece> pieces) {
-        return packs(pieces)
-                .transform(sideBySide(this::upload, settings.uploads(), 1))
+        return new BackupFlow(parts, detector, () -> earlier, work, packing, targets, system, label)
+                .in(pieces)
                 .transform(inTurn(stored -> {
                     packs.add(stored);
                     return intents.keep();
@@ -282,89 +273,6 @@ public final class BackupRun implements AutoCloseable {
         found.interrupted()
                 .forEach(interrupted ->
                         parts.events().report(Event.of(BackupEvent.GOES_ON).with("backup", interrupted)));
-    }
-
-    /** Packs as they become full: one is filled while those before are uploaded. */
-    private Flux<NewPack> packs(Flux<? extends Piece> pieces) {
-        Tally tally = new Tally();
-        return pieces.map(tally::<Piece>enter)
-                .transform(inTurn(piece -> detector.detect(piece.item()).map(piece::with)))
-                .transform(sideBySideInOrder(
-                        piece -> compress(piece.item()).map(piece::with), settings.chunksInFlight(), 1))
-                .publishOn(parts.files(), 1)
-                .concatMapIterable(piece -> pack(tally.leave(piece)), 1)
-                .concatWith(Flux.defer(() -> {
-                    tally.requireAll();
-                    return Flux.fromIterable(packing.end());
-                }))
-                .doOnDiscard(NewPack.class, NewPack::release);
-    }
-
-    /** Looks up what earlier backups have of the piece's files, and then does the work on all its chunks in one task. */
-    private Mono<Piece> compress(Piece piece) {
-        List<EarlierPages.Untouched> untouched = new ArrayList<>();
-        List<Chunk> chunks = new ArrayList<>();
-        for (Piece one : piece.pieces()) {
-            if (one instanceof Piece.Untouched file) {
-                untouched.add(file.earlier());
-            } else if (one instanceof Chunk chunk) {
-                chunks.add(chunk);
-            }
-        }
-        if (untouched.isEmpty() && chunks.isEmpty()) {
-            return Mono.just(piece);
-        }
-        Mono<List<KnownFile>> known = piece instanceof Chunk chunk
-                ? chunk.file().earlier(earlier::file).map(List::of)
-                : earlier.smallFiles(
-                        chunks.stream().map(chunk -> chunk.file().file().path()).toList());
-        return earlier.packsOf(untouched)
-                .onErrorMap(EarlierLost::new)
-                .flatMap(inPacks -> known.flatMap(
-                        files -> Mono.fromCallable(() -> done(piece, inPacks.iterator(), files.iterator()))
-                                .subscribeOn(parts.cpu())));
-    }
-
-    private Piece done(Piece piece, Iterator<Map<Integer, Long>> ofUntouched, Iterator<KnownFile> ofChunks) {
-        List<Piece> done = new ArrayList<>();
-        for (Piece one : piece.pieces()) {
-            if (one instanceof Piece.Untouched file) {
-                done.add(new Piece.Untouched(file.file(), file.earlier(), ofUntouched.next()));
-            } else if (one instanceof Chunk chunk) {
-                KnownFile known = ofChunks.next();
-                chunk.file().knownAs(known);
-                done.add(work.done(chunk, known));
-            } else {
-                done.add(one);
-            }
-        }
-        return new Piece.Batch(done);
-    }
-
-    private List<NewPack> pack(Piece piece) {
-        for (Piece one : piece.pieces()) {
-            if (one instanceof Chunk chunk) {
-                parts.progress().advance(chunk.length());
-            } else if (one instanceof Piece.Untouched untouched) {
-                parts.progress().advance(untouched.file().stat().size());
-            }
-        }
-        try {
-            return packing.accept(piece);
-        } catch (IOException e) {
-            throw Spill.failure(e);
-        }
-    }
-
-    private Mono<ManifestLine.Pack> upload(NewPack pack) {
-        return Mono.using(
-                () -> pack,
-                held -> Mono.fromCallable(held::body)
-                        .subscribeOn(parts.files())
-                        .flatMap(body -> targets.put(
-                                        ObjectNames.pack(system, label, held.number()), body, TargetSet::requireOurs)
-                                .thenReturn(new ManifestLine.Pack(held.number(), label, held.objectLength()))),
-                NewPack::release);
     }
 
     private long storedBytes() {

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -89,7 +90,7 @@ public final class SealedReading {
 
     /** See {@link SealedObjects#file(ObjectName, long, Consumer)}. */
     public Flux<ByteBuf> file(ObjectName name, long limitBytes, Consumer<Facts> accept) {
-        return withKeys(known -> read(name, limitBytes, accept, known));
+        return withKeys(known -> out(name, limitBytes, accept, known));
     }
 
     /** Returns the whole content, authenticated and still compressed. That is the cheapest proof that no byte has changed. */
@@ -98,7 +99,11 @@ public final class SealedReading {
     }
 
     private Flux<ByteBuf> unsealed(ObjectName name, List<SealingKey> known) {
-        return store.get(name).transform(new UnsealStage(known, context(name), cpu)::apply);
+        return store.get(name).transform(decryption(name, known)::apply);
+    }
+
+    private UnsealStage decryption(ObjectName name, List<SealingKey> known) {
+        return new UnsealStage(known, context(name), cpu);
     }
 
     /**
@@ -136,24 +141,32 @@ public final class SealedReading {
         });
     }
 
-    private Flux<ByteBuf> read(ObjectName name, long limitBytes, Consumer<Facts> accept, List<SealingKey> known) {
-        if (!digests) {
-            Expand plain = new Expand(name.value(), limitBytes, cpu);
-            AtomicLong size = new AtomicLong();
-            return unsealed(name, known)
-                    .transform(plain::apply)
-                    .doOnNext(buffer -> size.addAndGet(buffer.readableBytes()))
-                    .concatWith(plain.facts()
-                            .doOnNext(json -> accept.accept(ofSize(name, json, size.get())))
-                            .then(Mono.empty()));
-        }
-        Expand expand = expand(name, limitBytes);
-        DigestStage digest = new DigestStage();
-        return unsealed(name, known)
+    /** A file out. Recovery, planning and {@code verify} share these stages. */
+    private Flux<ByteBuf> out(ObjectName name, long limitBytes, Consumer<Facts> accept, List<SealingKey> known) {
+        UnsealStage decrypt = decryption(name, known);
+        Expand expand = digests ? expand(name, limitBytes) : new Expand(name.value(), limitBytes, cpu);
+        UnaryOperator<Flux<ByteBuf>> check = digests
+                ? file -> checkDigest(file, name, expand, accept)
+                : file -> checkSize(file, name, expand, accept);
+        return store.get(name)
+                .transform(decrypt::apply)
                 .transform(expand::apply)
-                .transform(digest::apply)
+                .transform(check);
+    }
+
+    private Flux<ByteBuf> checkDigest(Flux<ByteBuf> file, ObjectName name, Expand expand, Consumer<Facts> accept) {
+        DigestStage digest = new DigestStage();
+        return file.transform(digest::apply)
                 .concatWith(Mono.zip(expand.facts(), digest.digest())
                         .doOnNext(both -> accept.accept(compared(name, both.getT1(), both.getT2(), expand)))
+                        .then(Mono.empty()));
+    }
+
+    private Flux<ByteBuf> checkSize(Flux<ByteBuf> file, ObjectName name, Expand expand, Consumer<Facts> accept) {
+        AtomicLong size = new AtomicLong();
+        return file.doOnNext(buffer -> size.addAndGet(buffer.readableBytes()))
+                .concatWith(expand.facts()
+                        .doOnNext(json -> accept.accept(ofSize(name, json, size.get())))
                         .then(Mono.empty()));
     }
 
