@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ final class ManualHost implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(10);
     private static final Pattern OUR_PLACES = Pattern.compile("(?<![\\w./])/(etc|var|backup|srv|run)\\b");
     private static final Pattern PORT_OF_A_COPY = Pattern.compile("(?<=(?:-p|--port) )543[34]\\b");
-    private static final String DATA = "/var/lib/postgresql/17/main";
+    static final String DATA = "/var/lib/postgresql/17/main";
 
     /** Where the configuration of PostgreSQL is. */
     enum Layout {
@@ -52,6 +53,11 @@ final class ManualHost implements AutoCloseable {
     private boolean isNew;
 
     ManualHost(TestEnvironment environment, Layout layout) throws IOException {
+        this(environment, layout, Map.of());
+    }
+
+    /** @param more further variables of all programs, with the manual's paths */
+    ManualHost(TestEnvironment environment, Layout layout, Map<String, String> more) throws IOException {
         this.layout = layout;
         this.scratch = environment.scratch();
         this.root = scratch.readable(environment.nextName());
@@ -64,12 +70,13 @@ final class ManualHost implements AutoCloseable {
             scratch.given(name + directory);
         }
         Path postgres = PostgresClients.programs();
-        Map<String, String> variables = Map.of(
+        Map<String, String> variables = new HashMap<>(Map.of(
                 "PATH", root.resolve("bin") + ":" + launcher.getParent() + ":" + postgres + ":/usr/bin:/bin",
                 "HOME", root.resolve("run").toString(),
                 "PGHOST", place("/var/run/postgresql"),
                 "PG_CLUSTER_CONF_ROOT", place("/etc/postgresql"),
-                "TIDEMARK_CONFIG", place("/etc/tidemark/tidemark.yaml"));
+                "TIDEMARK_CONFIG", place("/etc/tidemark/tidemark.yaml")));
+        more.forEach((variable, value) -> variables.put(variable, place(value)));
         this.programs = environment.programs().with(variables).with(environment.warmJava());
         this.asCaller = new Programs(
                 new Account(0, List.of()), root.resolve("outputs"), Map.of("PATH", "/usr/bin:/bin"), Clock.systemUTC());
@@ -88,7 +95,8 @@ final class ManualHost implements AutoCloseable {
                 """.formatted(place("/etc/postgresql"), place("/run")));
     }
 
-    private void program(String name, String script) throws IOException {
+    /** Installs a shell script as a command. */
+    void program(String name, String script) throws IOException {
         Path file = root.resolve("bin").resolve(name);
         Files.writeString(file, "#!/bin/sh\n" + script);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -113,12 +121,17 @@ final class ManualHost implements AutoCloseable {
 
     /** Makes and starts a cluster, as the distribution's package would. */
     void createCluster() throws IOException {
+        createCluster("");
+    }
+
+    /** @param settings further lines for {@code postgresql.auto.conf} */
+    void createCluster(String settings) throws IOException {
         run("mkdir -p /var/lib/postgresql/17 && initdb -k -N -A trust -D " + DATA);
         run("echo \"checkpoint_timeout = 30s\" >> " + DATA + "/postgresql.conf");
         // `restore --start` does not call this host's pg_ctl. In both layouts, copies get this file from the backup.
         write(
                 DATA + "/postgresql.auto.conf",
-                "listen_addresses = ''\nunix_socket_directories = '/var/run/postgresql'\n");
+                "listen_addresses = ''\nunix_socket_directories = '/var/run/postgresql'\n" + settings);
         if (layout == Layout.DEBIAN) {
             run("mkdir -p /etc/postgresql/17/main && mv " + DATA + "/*.conf /etc/postgresql/17/main"
                     + " && mv /etc/postgresql/17/main/postgresql.auto.conf " + DATA);
@@ -176,10 +189,20 @@ final class ManualHost implements AutoCloseable {
     }
 
     private Programs.Outcome run(String command, Map<String, String> environment) {
+        return succeed(command, attempt(command, environment));
+    }
+
+    /** Runs a command that may fail. */
+    Programs.Outcome attempt(String command, Map<String, String> environment) {
         Programs.Outcome outcome =
                 programs.with(environment).run(List.of("bash", "-c", place(command)), path("/run"), LIMIT);
         System.out.println(layout + ", " + outcome.took().toMillis() + " ms$ " + command);
-        return succeed(command, outcome);
+        return outcome;
+    }
+
+    /** Replaces the paths of this machine by those of the manual. */
+    String asInTheManual(String output) {
+        return output.replace(launcher.toString(), "/usr/bin/tidemark").replace(root.toString(), "");
     }
 
     private static Programs.Outcome succeed(String command, Programs.Outcome outcome) {
@@ -194,7 +217,7 @@ final class ManualHost implements AutoCloseable {
 
     /** Returns the label of the oldest backup. */
     String oldestBackup() {
-        return run("find /backup/tidemark/prod -mindepth 3 -maxdepth 3 -name '2*Z-*' -printf '%f\\n' | sort | head -1")
+        return run("find /backup/tidemark/main -mindepth 3 -maxdepth 3 -name '2*Z-*' -printf '%f\\n' | sort | head -1")
                 .output()
                 .strip();
     }
@@ -216,7 +239,7 @@ final class ManualHost implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (String data : List.of(DATA, "/srv/copy", "/srv/some")) {
+        for (String data : List.of(DATA, "/var/lib/postgresql/18/main", "/srv/copy", "/srv/some")) {
             if (Files.exists(path(data + "/postmaster.pid"))) {
                 programs.run(List.of("pg_ctl", "stop", "-m", "immediate", "-D", place(data)), path("/run/"), LIMIT);
             }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.setup;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNullElse;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Option;
             "sudo -u postgres tidemark setup --adopt            after restore --take-over"
         })
 public final class SetupCommand implements Verb {
+    private static final String QUESTION = "Set this up?";
     private static final String UNDONE = "nothing was set up";
 
     @Option(
@@ -94,6 +96,12 @@ public final class SetupCommand implements Verb {
                     "The running server replaces the cluster's old one, as after a major upgrade or its rollback.")
     boolean newSystem;
 
+    @Option(
+            names = "--summaries",
+            description =
+                    "Let incremental backups read only the changed pages, by the WAL summaries of PostgreSQL 17 or later. They then do not notice damage in other pages.")
+    boolean summaries;
+
     @Mixin
     AdoptOptions adoption = new AdoptOptions();
 
@@ -124,6 +132,9 @@ public final class SetupCommand implements Verb {
                     "--adopt takes the repository that the server was restored from",
                     "leave out --repository, --endpoint, --region and --new-system");
         }
+        if (summaries) {
+            throw new UsageError("--adopt takes the settings that a backup has saved", "leave out --summaries");
+        }
         LocalServer server = LocalServer.find(namedDirectory(context), connection);
         Path key = recoveryKey == null ? null : context.workingDirectory().resolve(recoveryKey);
         Adoption.Answers answers =
@@ -151,21 +162,42 @@ public final class SetupCommand implements Verb {
                 address,
                 context.options().set(),
                 System.getenv());
+        if (summaries) {
+            installation.useSummaries();
+        }
         CommandContext drafted = SetupSteps.with(context, installation.text(), List.of());
-        SetupSteps steps = new SetupSteps(drafted, server);
+        SetupSteps steps = steps(drafted, server);
         List<Path> directories = steps.directories();
         directories.forEach(WritablePlace::require);
         Path privateKey = Files.exists(installation.publicRecoveryKey()) ? null : privateKey(context, file);
         steps.printPlan(installation, privateKey);
-        if (!mayGoOn(context)) {
+        boolean offers = !yes && Summaries.isUndecided(drafted) && steps.canSummarize();
+        if (offers) {
+            Summaries.offer(context, dryRun ? "add --summaries" : "answer \"" + Summaries.ANSWER + "\" in place of y");
+        }
+        if (offers && !dryRun) {
+            summaries = await(Confirmation.at(context).ask("setup", QUESTION, UNDONE, Summaries.ANSWER));
+        } else if (!mayGoOn(context)) {
             return ExitCode.DONE;
+        }
+        if (offers && summaries) {
+            installation.useSummaries();
+            steps(context, installation.text(), server).printSettings();
         }
         installation.makeKeys(privateKey, context.site().random(), context.files());
         InitReport made = steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED);
         installation.write(made.root());
         steps.printSheet(made);
-        return new SetupSteps(SetupSteps.with(context, installation.text(), List.of()), server)
-                .finish(SetupSteps.Backup.IF_NONE);
+        return steps(context, installation.text(), server).finish(SetupSteps.Backup.IF_NONE);
+    }
+
+    private SetupSteps steps(CommandContext context, EffectiveConfiguration.Text text, LocalServer server) {
+        return steps(SetupSteps.with(context, text, List.of()), server);
+    }
+
+    /** Only the user's choice switches the summarizer on, and never the configuration alone: a restore may have switched it off. */
+    private SetupSteps steps(CommandContext context, LocalServer server) {
+        return summaries ? SetupSteps.summarizing(context, server) : new SetupSteps(context, server);
     }
 
     private @Nullable Path namedDirectory(CommandContext context) {
@@ -195,7 +227,7 @@ public final class SetupCommand implements Verb {
         ChangedConfiguration changed = ChangedConfiguration.adding(
                 context.effective(), name, server, context.options().set());
         changed.requireWritable();
-        SetupSteps steps = new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server);
+        SetupSteps steps = steps(context, changed.text(), server);
         steps.requireFreeToAdd();
         steps.printChange(
                 changed, "cluster " + name + " is added, with the same repository key and recovery key as the others");
@@ -206,8 +238,7 @@ public final class SetupCommand implements Verb {
         changed.set("root", made.root());
         changed.write();
         steps.printSheet(made);
-        return new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server)
-                .finish(SetupSteps.Backup.IF_NONE);
+        return steps(context, changed.text(), server).finish(SetupSteps.Backup.IF_NONE);
     }
 
     private ExitCode replace(CommandContext context, ServerChoice choice) {
@@ -216,7 +247,7 @@ public final class SetupCommand implements Verb {
                 context.effective(), name, context.options().set());
         LocalServer server = choice.successor(changed);
         changed.requireWritable();
-        SetupSteps steps = new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server);
+        SetupSteps steps = steps(context, changed.text(), server);
 
         steps.printChange(
                 changed,
@@ -248,7 +279,7 @@ public final class SetupCommand implements Verb {
                                         .line() + "    # setup leaves an existing file as it is");
             }
         }
-        SetupSteps steps = new SetupSteps(context, server);
+        SetupSteps steps = steps(context, server);
         boolean hasRepository = steps.hasRepository();
         if (hasRepository) {
             steps.requireKnownSystem();
@@ -302,7 +333,7 @@ public final class SetupCommand implements Verb {
 
     private boolean mayGoOn(CommandContext context) {
         if (!yes && !dryRun) {
-            awaitDone(Confirmation.at(context).ask("setup", "Set this up?", UNDONE));
+            awaitDone(Confirmation.at(context).ask("setup", QUESTION, UNDONE));
         }
         return !dryRun;
     }

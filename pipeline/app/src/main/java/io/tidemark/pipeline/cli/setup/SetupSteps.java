@@ -7,7 +7,6 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
@@ -94,6 +93,12 @@ final class SetupSteps {
         return new SetupSteps(context, server, ArchiveSettings::changesOnNewHost);
     }
 
+    /** Does the same, and also lets the server write WAL summaries. */
+    static SetupSteps summarizing(CommandContext context, LocalServer server) {
+        return new SetupSteps(
+                context, server, (settings, command) -> Summaries.changes(context, server, settings, command));
+    }
+
     private SetupSteps(
             CommandContext context,
             LocalServer server,
@@ -177,12 +182,12 @@ final class SetupSteps {
                 context.site().open(context.cluster(), repository)));
     }
 
-    private SystemIdentifier system() {
-        return DataDirectorySystem.read(server.dataDirectory()).orElseThrow();
-    }
-
     boolean changesServer() {
         return !changes.isEmpty() && !server.isUnderPatroni();
+    }
+
+    boolean canSummarize() {
+        return settings.againstSummaries(server).isEmpty();
     }
 
     boolean hasRepository() {
@@ -312,7 +317,7 @@ final class SetupSteps {
         if (server.isUnderPatroni()) {
             printForPatroni();
         }
-        if (!settings.isArchiving() || changes.containsKey("max_wal_senders")) {
+        if (settings.needsRestart(changes)) {
             line(server.isUnderPatroni() ? "then" : "next", server.restartCommand());
         } else if (changes.isEmpty() || !server.isUnderPatroni()) {
             return checkAndBackUp(backup);
@@ -383,10 +388,10 @@ final class SetupSteps {
     }
 
     private boolean hasBackup() {
-
         try (Repository repository =
                 await(context.site().open(cluster, repositories().get(0)))) {
-            return !new Inventory(repository, system()).unexpired().isEmpty();
+            var system = DataDirectorySystem.read(server.dataDirectory()).orElseThrow();
+            return !new Inventory(repository, system).unexpired().isEmpty();
         }
     }
 

@@ -56,12 +56,17 @@ public final class Confirmation {
      * @param undone begins the message if the answer is not yes
      */
     public Mono<Void> ask(String command, String words, String undone) {
+        return ask(command, words, undone, "yes").then();
+    }
+
+    /** Does the same, but one more word means yes too. Returns whether that word was the answer. */
+    public Mono<Boolean> ask(String command, String words, String undone, String variant) {
         if (person == null) {
             return Mono.error(new UsageError(undone + ": " + command + " asks first", HINT));
         }
         return line(words + " [y/N] ")
-                .flatMap(answer -> answer.matches("(?i)y|yes")
-                        ? Mono.empty()
+                .flatMap(answer -> answer.matches("(?i)y|yes") || answer.equalsIgnoreCase(variant)
+                        ? Mono.just(answer.equalsIgnoreCase(variant))
                         : Mono.error(new UsageError(undone + ": the answer was not yes", HINT)));
     }
 

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,9 +25,12 @@ import java.util.Set;
  */
 public record ArchiveSettings(String version, Map<String, String> running, Map<String, String> written) {
     private static final String NAMES =
-            "('archive_mode', 'archive_command', 'archive_library', 'archive_timeout', 'wal_level', 'max_wal_senders', 'pg_tde.wal_encrypt')";
+            "('archive_mode', 'archive_command', 'archive_library', 'archive_timeout', 'wal_level', 'max_wal_senders', 'pg_tde.wal_encrypt',"
+                    + " 'summarize_wal', 'data_checksums', 'wal_log_hints')";
     private static final String COMMAND = "archive_command";
+    private static final String HINTS = "wal_log_hints";
     private static final String MODE = "archive_mode";
+    private static final String SUMMARIZER = "summarize_wal";
 
     /** While archiving is off, the server shows this in place of archive_command. */
     private static final String HIDDEN = "(disabled)";
@@ -89,7 +93,7 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
     }
 
     /** Whether the server archives now, and not only after a restart. */
-    public boolean isArchiving() {
+    private boolean isArchiving() {
         return !OFF.contains(running.getOrDefault(MODE, "off"));
     }
 
@@ -116,7 +120,7 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
         if (next("max_wal_senders").equals("0")) {
             changes.put("max_wal_senders", "10");
         }
-        if (OFF.contains(next(MODE).toLowerCase(Locale.ROOT))) {
+        if (isOff(MODE)) {
             changes.put(MODE, "on");
         }
         if (!isOurs) {
@@ -138,6 +142,40 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
             changes.put(COMMAND, command);
         }
         return changes;
+    }
+
+    /** Returns why backups of this server cannot use WAL summaries now; empty if they can. Blocks. */
+    public Optional<String> againstSummaries(LocalServer server) {
+        if (!running.containsKey(SUMMARIZER)) {
+            return Optional.of("PostgreSQL " + version + " writes no WAL summaries; that needs version 17 or later");
+        }
+        // The summarizer begins with the oldest timeline in pg_wal. If it gets stuck there, the server keeps all WAL.
+        return isOff(SUMMARIZER) && server.timelinesInWal() > 1
+                ? Optional.of(
+                        "pg_wal still has segments of an earlier timeline, on which the server's summarizer can get stuck")
+                : Optional.empty();
+    }
+
+    /** Returns the settings to change, so that backups can use WAL summaries. */
+    public Map<String, String> changesForSummaries() {
+        Map<String, String> changes = new LinkedHashMap<>();
+        if (isOff(SUMMARIZER)) {
+            changes.put(SUMMARIZER, "on");
+        }
+        // Otherwise no summary names an encrypted page whose hint bits were written, and backups ignore the summaries.
+        if (hasPgTde() && isOff("data_checksums") && isOff(HINTS)) {
+            changes.put(HINTS, "on");
+        }
+        return changes;
+    }
+
+    /** Returns whether the server needs a restart after these changes. */
+    public boolean needsRestart(Map<String, String> changes) {
+        return !isArchiving() || changes.containsKey("max_wal_senders") || changes.containsKey(HINTS);
+    }
+
+    private boolean isOff(String name) {
+        return OFF.contains(next(name).toLowerCase(Locale.ROOT));
     }
 
     /** Fails if the server archives with Tidemark, but not with this command. Its WAL would not reach a cluster that is added. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.extras.setup;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.daemon.units.ServerService;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +127,20 @@ public record LocalServer(Path dataDirectory, String connection) {
                 .filter(logs -> logs.startsWith(dataDirectory) && !logs.equals(dataDirectory))
                 .map(logs -> dataDirectory.relativize(logs).toString())
                 .findFirst();
+    }
+
+    /** Returns how many timelines have segments in {@code pg_wal}. Blocks. */
+    long timelinesInWal() {
+        Path wal = dataDirectory.resolve("pg_wal");
+        try (Stream<Path> files = Files.list(wal)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(WalSegmentName::isName)
+                    .map(name -> WalSegmentName.parse(name).timeline())
+                    .distinct()
+                    .count();
+        } catch (IOException e) {
+            throw new UsageError("cannot list " + wal + ": " + SystemWords.of(e), asPostgres("postgres"), e);
+        }
     }
 
     /** Patroni keeps this file in the data directory, and writes PostgreSQL's settings itself. */

@@ -162,6 +162,11 @@ public final class NewInstallation {
         }
     }
 
+    /** Lets incremental backups use the server's WAL summaries, unless {@code --set} has said otherwise. */
+    public void useSummaries() {
+        set(Settings.BACKUP_CHANGES.key(), "summaries");
+    }
+
     public Path repositoryKey() {
         return keys.repositoryKey();
     }
