@@ -113,6 +113,8 @@ nav:
       - reference/limits.md
       - reference/rare-cases.md
       - reference/daemon.md
+      - reference/standbys.md
+      - reference/versions.md
       - reference/java.md
       - reference/tested.md
   - Internals:

@@ -17,6 +17,7 @@ final class PlaybookTest {
                     "/root/tidemark-servers.yml",
                     Instructions.block(PAGE, "hosts: postgres")
                             .replace("postgresql: \"17\"", "postgresql: \"15\"")
+                            .replace(" main:\n", " prod:\n")
                             .replaceFirst("root: \\w+", firstServer(host))
                             .replaceFirst("s3: \\{.*?}", "directory: /backup/tidemark"));
             host.write("/etc/ansible/hosts", "[postgres]\n127.0.0.1 ansible_connection=ssh ansible_user=admin\n");

@@ -53,12 +53,12 @@ public final class TestClock {
         Files.setPosixFilePermissions(library, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    Map<String, String> variables() {
+    public Map<String, String> variables() {
         return Map.of("TEST_CLOCK", file.toString(), "LD_PRELOAD", file + ".so");
     }
 
     /** Goes back to the real time. */
-    void reset() {
+    public void reset() {
         table.put(0, 0);
         ahead = Duration.ZERO;
     }

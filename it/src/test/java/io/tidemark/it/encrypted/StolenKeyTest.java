@@ -69,12 +69,12 @@ final class StolenKeyTest {
 
             firstPassWithTwoKills(newBucket);
             String archiveCommand = stopArchiving();
-            Programs.Outcome finished = follow("3. Finish");
+            Programs.Outcome finished = follow("4. Finish");
             cluster.inPlace("local", newPlace).withKeys(newKeys).rememberRoot(finished);
             sql(
                     "ALTER SYSTEM SET archive_command = '" + archiveCommand.replace("'", "''") + "'",
                     "SELECT pg_reload_conf()");
-            assertThat(follow("4. Change").said()).contains("you may delete");
+            assertThat(follow("6. Check").said()).contains("you may delete");
 
             oldBucket.setFaults(new FaultPlan(1, Integer.MAX_VALUE, 1, Fault.INTERNAL_ERROR));
             cluster.run(

@@ -32,6 +32,8 @@ final class ManualCommandsTest {
                 .filter(code -> ManualTest.isInTheStory(code.place()))
                 .map(Code::text)
                 .collect(Collectors.toCollection(TreeSet::new));
+        WholeRunsTest.PAGES.forEach(page ->
+                ManualPages.steps(page).forEach(step -> tried.add(step.code().text())));
         tried.addAll(ManualPages.runElsewhere().keySet());
 
         List<String> untried = commands()

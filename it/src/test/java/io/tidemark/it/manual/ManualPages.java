@@ -27,6 +27,8 @@ public final class ManualPages {
 
     private static final Pattern COMMENTED = Pattern.compile("(.*?)\\s{2,}# (.*)");
 
+    private static final Pattern PROMPT = Pattern.compile("(?ms)^\\$ ([^\\n]*)\\n(.*?)(?=^\\$ |\\z)");
+
     private ManualPages() {}
 
     enum Kind {
@@ -100,15 +102,34 @@ public final class ManualPages {
         return commands;
     }
 
+    /** A command of a {@code console} block, and the output that the page shows for it. */
+    record Step(Code code, String output) {}
+
+    /** Returns the commands of all {@code console} blocks of a page. */
+    static List<Step> steps(String page) {
+        return CODE.matcher(read(ROOT.resolve(page)))
+                .results()
+                .filter(block -> "console".equals(block.group(2)))
+                .flatMap(block -> PROMPT.matcher(joined(block.group(3))).results())
+                .map(step -> new Step(line(Kind.SHELL, step.group(1), page), step.group(2)))
+                .toList();
+    }
+
+    /** Joins the lines that end with a backslash. */
+    private static String joined(String block) {
+        return block.replaceAll("\\\\\n\\s*", "");
+    }
+
     private static void addBlock(String language, String block, String place, List<Code> all) {
         switch (language) {
             case "sh" ->
-                block.replaceAll("\\\\\n\\s*", "")
+                joined(block)
                         .lines()
                         .filter(line -> !line.isBlank() && !line.startsWith("#"))
                         .forEach(line -> all.add(line(Kind.SHELL, line, place)));
             case "console" ->
-                block.lines()
+                joined(block)
+                        .lines()
                         .filter(line -> line.startsWith("$ "))
                         .forEach(line -> all.add(line(Kind.SHELL, line.substring(2), place)));
             case "sql" -> all.add(new Code(Kind.SQL, block.strip(), "", place));

@@ -32,10 +32,11 @@ final class ManualTest {
             "docs/operate/backup.md",
             "docs/operate/daemon.md: How it is",
             "docs/operate/monitoring.md: With Nagios",
-            "docs/operate/keys.md",
+            "docs/operate/keys.md: Look",
+            "docs/operate/keys.md: Answer",
             "docs/operate/repositories.md: Add",
             "docs/operate/repositories.md: Tidy",
-            "docs/operate/expiry.md: Retention",
+            "docs/operate/expiry.md: The commands",
             "docs/recover/restore.md: Restore and",
             "docs/recover/restore.md: In place",
             "docs/recover/copies.md: Make a copy",
@@ -104,7 +105,10 @@ final class ManualTest {
         switch (code.kind()) {
             case SHELL, MENTIONED -> {
                 prepare(host, code.text());
-                String command = code.text().replace(ACCIDENT, moment).replace("--to NAME", "--to second");
+                String command = code.text()
+                        .replace(ACCIDENT, moment)
+                        .replace("--to NAME", "--to second")
+                        .replace("cluster.prod.", "cluster.main.");
                 if (command.contains("LABEL")) {
                     command = command.replace("LABEL", host.oldestBackup());
                 }
@@ -131,7 +135,7 @@ final class ManualTest {
     }
 
     private void addToCluster(ManualHost host, String setting) {
-        configuration = configuration.replaceFirst("prod:\n", "prod:\n    " + setting + "\n");
+        configuration = configuration.replaceFirst("main:\n", "main:\n    " + setting + "\n");
         host.write("/etc/tidemark/tidemark.yaml", configuration);
     }
 

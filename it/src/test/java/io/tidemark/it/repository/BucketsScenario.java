@@ -112,6 +112,7 @@ abstract class BucketsScenario {
                 .split("## Step by step", 2)[1];
         String data = cluster.newDirectory("new-machine").toString();
         Map<String, String> places = Map.of(
+                "  main: {", "  prod: {",
                 "3f0c5a1be2d84c6f9a7b1d2e3c4f5a6b", cluster.root(),
                 "s3: { bucket: pg-backups, prefix: prod/, region: eu-west-3 }", cluster.bucket("london"),
                 "/run/safe/recovery.key",

@@ -114,6 +114,6 @@ final class ManualConfigurationsTest {
         }
 
         assertThat(written).hasSize(1);
-        assertThat(configuration(written.get(0)).clusters()).containsKey("prod");
+        assertThat(configuration(written.get(0)).clusters()).containsKey("main");
     }
 }

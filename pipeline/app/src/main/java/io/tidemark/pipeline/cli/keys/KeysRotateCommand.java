@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         description =
                 "Creates a new encryption key for the cluster's repositories, and encrypts it for the configured recipients."
                         + " Old keys are kept, because older backups and WAL need them.",
-        footer = "tidemark keys rotate --cluster prod")
+        footer = "tidemark keys rotate --cluster main")
 final class KeysRotateCommand implements Verb {
     @Option(
             names = "--without-recovery-key",

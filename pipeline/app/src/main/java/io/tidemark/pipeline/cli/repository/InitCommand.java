@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
                 "Initializes each repository for a cluster: it tests the store, and writes the marker and the keyset. If you"
                         + " run it again, it adds only what is missing. Prints the recovery sheet.",
         footer = {
-            "tidemark init --cluster prod",
+            "tidemark init --cluster main",
             "tidemark init --dry-run              shows what it would create",
             "tidemark init --create-keys          first creates Tidemark's key in Vault",
             "tidemark init --json                 the same for scripts: .setting is what --set takes",

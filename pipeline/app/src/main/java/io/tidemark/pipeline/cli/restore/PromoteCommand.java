@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
         name = "promote",
         header = "Promotes a standby after it has replayed the last archived commit.",
         description =
-                "Lifts pause and delay of the standby on this host, waits until it has replayed the last commit that a required repository has, and"
-                        + " then promotes it. If it refuses, the standby keeps running. Stop the old primary first.",
+                "Waits until the standby on this host has replayed the last commit that a required repository has, and then promotes it. It resumes"
+                        + " a paused replay, and sets recovery_min_apply_delay to 0. If it refuses, the standby keeps running. Stop the old primary first.",
         footer = {"tidemark promote", "tidemark promote --standby --prepare-only"})
 public final class PromoteCommand implements Verb {
     @Option(names = "--standby", description = "Go on if a repository cannot be read, as archive-get --standby does.")

@@ -44,12 +44,12 @@ public final class ConfigurationReference {
                 Each setting can also be given as an environment variable or on the command line. An option on the command line wins over a
                 variable, and a variable wins over the file. The file may be left out altogether; `--config /dev/null` reads none.
 
-                The name of a setting decides how its other two forms are written. For example, `cluster.prod.data-directory` is
+                The name of a setting decides how its other two forms are written. For example, `cluster.main.data-directory` is
 
-                - `TIDEMARK_CLUSTER__PROD__DATA_DIRECTORY` in the environment: `__` stands for the dot, `_` for the hyphen, and items of a
+                - `TIDEMARK_CLUSTER__MAIN__DATA_DIRECTORY` in the environment: `__` stands for the dot, `_` for the hyphen, and items of a
                   list have numbers, as in `TIDEMARK_KEYS__RECIPIENTS__0__PROVIDER`. Tidemark warns of a variable that has no effect but was
                   probably meant for a setting, such as `TIDEMARK_BACKUP_MAX_RATE`;
-                - `--set cluster.prod.data-directory=…` on the command line.
+                - `--set cluster.main.data-directory=…` on the command line.
 
                 Sizes and times need a unit: `256MiB` (`256MB` and `256M` mean the same, as in PostgreSQL), `5m` (or `5min`). A list of values
                 may be written as one value with commas. `yes` and `on` mean `true`, `no` and `off` mean `false`.
@@ -87,10 +87,11 @@ public final class ConfigurationReference {
         text.append("- Default: ")
                 .append(byDefault == null ? "none" : "`" + byDefault + "`")
                 .append("\n");
+        String example = exampleKey(setting, "main");
         text.append("- Example: `--set ")
-                .append(ShellWord.of(exampleKey(setting) + "=" + setting.example()))
+                .append(ShellWord.of(example + "=" + setting.example()))
                 .append("`, `")
-                .append(variable(exampleKey(setting)))
+                .append(variable(example))
                 .append("`\n");
     }
 
@@ -98,13 +99,13 @@ public final class ConfigurationReference {
         return pattern.replace("*", "<name>").replace("#", "<n>");
     }
 
-    private static String exampleKey(Setting<?> setting) {
+    private static String exampleKey(Setting<?> setting, String cluster) {
         List<String> names = new ArrayList<>();
         for (String part : Setting.split(setting.pattern())) {
             if (part.equals("*")) {
                 names.add(
                         names.isEmpty()
-                                ? name(setting.pattern())
+                                ? name(setting.pattern(), cluster)
                                 : setting.equals(RehearsalSettings.CHECK) ? "roles" : "kms_provider");
             } else if (part.equals("#")) {
                 names.add("0");
@@ -114,9 +115,9 @@ public final class ConfigurationReference {
     }
 
     /** Returns the name that examples use where the user chooses one. */
-    private static String name(String pattern) {
+    private static String name(String pattern, String cluster) {
         return switch (Setting.split(pattern).get(0)) {
-            case "cluster" -> "prod";
+            case "cluster" -> cluster;
             case "repository" ->
                 pattern.startsWith(BUCKET)
                         ? "paris"
@@ -188,7 +189,8 @@ public final class ConfigurationReference {
      * line.
      */
     private static List<String> templateKey(Setting<?> setting) {
-        List<String> key = Setting.split(exampleKey(setting));
+        // The name is a part of the repository's path, so it must stay for scripts that start from the template.
+        List<String> key = Setting.split(exampleKey(setting, "prod"));
         return isList(setting) ? key.subList(0, key.size() - 1) : key;
     }
 
