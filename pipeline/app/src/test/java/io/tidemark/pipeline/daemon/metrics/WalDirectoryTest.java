@@ -75,7 +75,7 @@ final class WalDirectoryTest {
         }
         WalDirectory last = new WalDirectory(WaitingWal.NONE, 6000 << 10, 1 << 30, null);
 
-        Standing.Wal wal = figures.standing(new Survey.Answer<>(last, Standings.NOW, null));
+        Standing.Wal wal = figures.standing(new Survey.Answer<>(last, Standings.NOW, null), null);
 
         assertThat(wal.writtenBytes()).isEqualTo(60 << 10);
         assertThat(wal.lasts()).contains(Duration.ofSeconds(6000));
