@@ -80,6 +80,7 @@ nav:
       - recover/on-call.md
       - recover/troubleshooting.md
       - Restore: recover/restore.md
+      - recover/instant.md
       - Rehearse: recover/rehearse.md
       - Extract a table: recover/extract.md
       - Extract a database: recover/database.md
@@ -120,6 +121,7 @@ nav:
   - Internals:
       - ARCHITECTURE.md
       - internals/subsystems.md
+      - internals/instant.md
       - The repository format: FORMAT.md
       - The manifest: internals/manifest.md
       - pg_tde's files: internals/pg_tde-files.md
@@ -135,3 +137,4 @@ nav:
           - decisions/0008-sftp.md
           - decisions/0009-promotions.md
           - decisions/0010-remaining-costs.md
+          - decisions/0011-instant-recovery.md

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -137,8 +138,8 @@ static void *save_until_complete(void *unused)
     return NULL;
 }
 
-/* Returns true if the filler has ended with 0, which it does after it has removed the filling's files. */
-static bool run_filler(char **program)
+/* Returns true if the program has ended with 0. */
+static bool run(char **program, atomic_int *running)
 {
     posix_spawnattr_t attributes;
     sigset_t none, all;
@@ -149,16 +150,16 @@ static bool run_filler(char **program)
     posix_spawnattr_setsigdefault(&attributes, &all);
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
     pid_t child;
-    int status = -1, error = posix_spawn(&child, program[0], NULL, &attributes, program, environ);
+    int status = -1, error = posix_spawnp(&child, program[0], NULL, &attributes, program, environ);
     posix_spawnattr_destroy(&attributes);
     if (error != 0) {
         report("cannot start %s: %s", program[0], strerror(error));
         return false;
     }
-    filler = child;
+    *running = child;
     while (waitpid(child, &status, 0) < 0 && errno == EINTR)
         continue;
-    filler = 0;
+    *running = 0;
     return status == 0;
 }
 
@@ -166,7 +167,8 @@ static void *keep_filler_running(void *program)
 {
     for (int pause = 0; !is_stopping; pause = pause == 0 ? 1 : pause < LONGEST_PAUSE_SECONDS ? pause * 2 : pause) {
         time_t begun = time(NULL);
-        if (run_filler(program) || (is_exchanged && access("filling.json", F_OK) != 0) || is_stopping)
+        /* The filler ends with 0 after it has removed the files of the filling. */
+        if (run(program, &filler) || (is_exchanged && access("filling.json", F_OK) != 0) || is_stopping)
             break;
         if (time(NULL) - begun > 60)
             pause = 0;
@@ -193,6 +195,32 @@ static void *stop_at_signal(void *signals)
     _exit(0);
 }
 
+/* A file system that was killed leaves its mount behind. */
+static void detach_dead_mount(void)
+{
+    struct statfs status;
+    atomic_int unused;
+    while (statfs("mount", &status) != 0 && errno == ENOTCONN)
+        if (!run((char *[]){"fusermount3", "-u", "-z", "mount", NULL}, &unused))
+            die("cannot remove the dead mount");
+}
+
+/* Some file systems, such as NFS, cannot exchange two names. The filling could never end there. */
+static int try_in(char *name, const char *directory)
+{
+    int trial = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    bool is_possible = mkdirat(trial, "one", 0700) == 0 && symlinkat("one", trial, "other") == 0 &&
+                       renameat2(trial, "one", trial, "other", RENAME_EXCHANGE) == 0;
+    int error = errno;
+    unlinkat(trial, is_possible ? "one" : "other", 0);
+    unlinkat(trial, is_possible ? "other" : "one", AT_REMOVEDIR);
+    if (!is_possible)
+        die("this disk cannot exchange a link and a directory: %s", strerror(error));
+    mount_at(name, directory);
+    fuse_unmount(mounted);
+    return 0;
+}
+
 static int serve(char *name, char **program)
 {
     static sigset_t signals;
@@ -211,6 +239,7 @@ static int serve(char *name, char **program)
     /* A file system that has died has lost the pages that were not synced. A server that went on would never replay them. */
     if (stop_server())
         report("PostgreSQL was running without its files, and is stopped in immediate mode");
+    detach_dead_mount();
     load_map();
     if ((mount_point = open("mount", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
         die("cannot open the mount point: %s", strerror(errno));
@@ -252,11 +281,8 @@ int main(int count, char **words)
         stop_server();
         return 0;
     }
-    if (count == 3 && strcmp(words[1], "try") == 0) {
-        mount_at(words[0], words[2]);
-        fuse_unmount(mounted);
-        return 0;
-    }
+    if (count == 3 && strcmp(words[1], "try") == 0)
+        return try_in(words[0], words[2]);
     dprintf(STDERR_FILENO, "usage: tidemark-fs serve PROGRAM ARGUMENT... | reserve | stop-server | try DIRECTORY\n");
     return USAGE;
 }

@@ -459,6 +459,19 @@ tests:
         exp_samples:
           - { labels: '{instance="fires"}', value: 1 }
 
+  - name: TidemarkFillingStuck
+    interval: 1m
+    input_series:
+      - series: 'tidemark_finding{instance="fires",cluster="c",name="filling-stuck"}'
+        values: 1x15
+      - series: 'tidemark_finding{instance="quiet",cluster="c",name="filling-stuck"}'
+        values: -1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkFillingStuck",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
   - name: TidemarkRpoMissed
     interval: 1m
     input_series:

@@ -376,6 +376,18 @@ groups:
           action: >-
             Its log says why. Restart it before you promote another server, or finish with `tidemark promote`.
 
+      - alert: TidemarkFillingStuck
+        expr: tidemark_finding{name="filling-stuck"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The instant recovery of cluster {{ $labels.cluster }} cannot go on"
+          description: >-
+            Reads of pages that are not restored yet wait or fail.
+          action: >-
+            `tidemark filling` says why, and what to do.
+
       - alert: TidemarkRpoMissed
         expr: tidemark_finding{name="rpo-missed"} > 0
         for: 1m

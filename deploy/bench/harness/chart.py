@@ -1,4 +1,4 @@
-"""Draws the results of `bench stack` as an SVG: Tidemark's time divided by pgBackRest's, for each step and each run."""
+"""Draws the results of `bench stack` as an SVG: Tidemark's time divided by pgBackRest's, for each step and each run. Or draws pgbench's rate after a restore."""
 
 import json
 import math
@@ -9,6 +9,7 @@ from .figures import paired_ratio
 
 FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY, STARTED = STEPS = (
     "full backup", "incremental backup", "segments in", "restore", "replay", "restore --start")
+RATES = "rates of pgbench"
 
 # A row has its title, Tidemark's steps, and the steps of pgBackRest that do the same.
 ROWS = (
@@ -32,10 +33,14 @@ def _seconds(lines: list[dict[str, Any]], participant: str, steps: list[str]) ->
     return {number: sum(times) for number, times in rounds.items() if len(times) == len(steps)}
 
 
+def _lines(path: str) -> list[dict[str, Any]]:
+    with open(path, encoding="utf-8-sig") as file:
+        return [json.loads(line) for line in file if line.strip()]
+
+
 def ratios(path: str) -> list[float]:
     """Returns the ratio for each of ROWS from a file of results. Raises ValueError if it lacks one."""
-    with open(path, encoding="utf-8-sig") as file:
-        lines = [json.loads(line) for line in file if line.strip()]
+    lines = _lines(path)
     found = [paired_ratio(_seconds(lines, "Tidemark", ours), _seconds(lines, "pgBackRest", theirs)) for _, ours, theirs in ROWS]
     if None in found:
         raise ValueError("it has no whole round of both tools")
@@ -70,4 +75,47 @@ def svg(runs: dict[str, list[float]]) -> str:
             y = TOP + index * row + place * BAR
             parts.append(f'<rect x="{LEFT}" y="{y}" width="{ratio * scale:.0f}" height="{BAR - 2}" fill="{COLOURS[place]}"/>')
             parts.append(_text(LEFT + ratio * scale + 5, y + 12, f"{ratio:.2f}", 'stroke="#fff" stroke-width="4" paint-order="stroke"'))
+    return "\n".join([*parts, "</svg>"])
+
+
+def _step_for(most: float) -> int:
+    """Returns a round distance for at most six marks on an axis."""
+    return next(factor * int(10**power) for power in range(9) for factor in (1, 2, 5) if factor * 10**power * 6 >= most)
+
+
+def svg_of_rates(path: str) -> str:
+    """Draws the runs of `bench stack --instant --rates`. Raises ValueError if the file has none."""
+    runs = [line for line in _lines(path) if line.get("scenario") == RATES and line["rates"]]
+    if not runs:
+        raise ValueError("it has no rates")
+    left, right, top, bottom = 60, WIDTH - 30, 90, 300
+    seconds, rate = (max(1, *(point[axis] for run in runs for point in run["rates"])) for axis in (0, 1))
+
+    def x(second: float) -> float:
+        return float(left + second / seconds * (right - left))
+
+    def y(transactions: float) -> float:
+        return float(bottom - transactions / rate * (bottom - top))
+
+    title = "pgbench's transactions a second, from the restore command on"
+    parts = [
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{bottom + 36}" viewBox="0 0 {WIDTH} {bottom + 36}" role="img" {FONT}>',
+        f"<title>{escape(title)}</title>",
+        '<rect width="100%" height="100%" fill="#fff"/>',
+        _text(20, 30, title, 'font-size="16" font-weight="bold"'),
+    ]
+    for mark in range(0, int(rate) + 1, _step_for(rate)):
+        parts += [f'<path d="M{left} {y(mark):.0f}H{right}" stroke="#e4e7eb"/>', _text(left - 8, y(mark) + 4, str(mark), 'text-anchor="end"')]
+    parts += [_text(x(mark), bottom + 20, f"{mark} s", 'text-anchor="middle"') for mark in range(0, int(seconds) + 1, _step_for(seconds))]
+    for place, run in enumerate(runs[:2]):
+        colour, legend = COLOURS[2 - 2 * place], 20 + 300 * place
+        points = " ".join(f"{x(at):.0f},{y(done):.0f}" for at, done in [[0, 0], [run["opened"], 0], *run["rates"]])
+        parts += [
+            f'<rect x="{legend}" y="46" width="12" height="12" fill="{colour}"/>',
+            _text(legend + 18, 57, f"{run['participant']}: open after {run['opened']:.0f} s"),
+            f'<polyline points="{points}" fill="none" stroke="{colour}" stroke-width="2"/>',
+        ]
+        if run["filled"] is not None:
+            parts.append(f'<path d="M{x(run["filled"]):.0f} {top - 6}V{bottom}" stroke="{colour}" stroke-dasharray="4 3"/>')
+            parts.append(_text(x(run["filled"]), top - 12, "filled", 'text-anchor="middle"'))
     return "\n".join([*parts, "</svg>"])

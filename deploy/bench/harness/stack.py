@@ -39,6 +39,8 @@ def machine_cpu() -> float:
 class Stack:
     """The cluster and the rounds. `given` has the options of the benchmark."""
 
+    steps: tuple[str, ...] = STEPS
+
     def __init__(self, given: Any, directory: str, keys: KeyServer, results: Results) -> None:
         self.given = given
         self.directory = directory
@@ -60,8 +62,7 @@ class Stack:
             for index, (kind, number, tool) in enumerate(alternated(participants, self.given.warm_up, rounds, 0)):
                 self.turn = {"kind": kind, "round": number}
                 self._prepare(tool, index)
-                self._back_up(tool)
-                self._recover(tool, self._archive(tool))
+                self._round(tool)
         finally:
             for data in (self.copy, self.data):
                 if os.path.exists(os.path.join(data, "postmaster.pid")):
@@ -69,8 +70,15 @@ class Stack:
             for tool in participants:
                 tool.close()
             self.server.close()
-        for step in (one for one in STEPS if any(line["scenario"] == one for line in self.results.lines)):
+        for step in (one for one in self.steps if any(line["scenario"] == one for line in self.results.lines)):
             self.results.show(f"\n**{step}**, {rounds} rounds\n\n" + table(self.results.lines, step, ("s", 1)))
+
+    def _round(self, tool: Participant) -> None:
+        self._back_up(tool)
+        self._recover(tool, self._archive(tool))
+
+    def _hints_after_backlog(self) -> bool:
+        return True
 
     def _make(self) -> None:
         server, files = self.server, self.keys.certificates
@@ -170,7 +178,8 @@ class Stack:
             self.server.pgbench("-n", "-M", "prepared", "-c", "4", "-j", "1", "-t", "200", "-b", "tpcb-like", "-f", self.readings)
         rows: str = self.server.sql(ROWS)
         self.server.sql("CHECKPOINT")
-        self.server.sql(HINT_BITS)
+        if self._hints_after_backlog():
+            self.server.sql(HINT_BITS)
         self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
         shutil.rmtree(self.kept, ignore_errors=True)
         os.mkdir(self.kept)
@@ -185,15 +194,18 @@ class Stack:
         shutil.rmtree(self.copy, ignore_errors=True)
         os.mkdir(self.copy, 0o700)
 
+    def _opening_command(self, more_options: list[str]) -> str:
+        """Returns the command that starts the restored server, and ends when it is open."""
+        options = [*more_options, "-c", "archive_mode=off", "-c", "hot_standby=off"]
+        start = [self.server.program("pg_ctl"), "start", "-w", "-t", "900", "-D", self.copy, "-l", self.copy + ".log", "-o", shlex.join(options)]
+        pid = shlex.quote(os.path.join(self.copy, "postmaster.pid"))
+        return f'{shlex.join(start)} && until [ "$(sed -n 8p {pid})" = "ready   " ]; do [ -f {pid} ] || exit 1; sleep 0.05; done'
+
     def _replay(self, tool: Participant, name: str, rows: str, restore_command: str = "") -> None:
         copy = Server(self.given.postgres, self.given.clients, self.copy, "")
-        options = ["-k", copy.sockets, "-c", "archive_mode=off", "-c", "hot_standby=off"]
-        options += ["-c", f"restore_command={restore_command}"] if restore_command else []
-        start = [copy.program("pg_ctl"), "start", "-w", "-t", "900", "-D", self.copy, "-l", self.copy + ".log", "-o", shlex.join(options)]
-        pid = shlex.quote(os.path.join(self.copy, "postmaster.pid"))
-        opened = f'until [ "$(sed -n 8p {pid})" = "ready   " ]; do [ -f {pid} ] || exit 1; sleep 0.05; done'
+        options = ["-k", copy.sockets] + (["-c", f"restore_command={restore_command}"] if restore_command else [])
         try:
-            self._step(REPLAY, tool, f"{shlex.join(start)} && {opened}", name)
+            self._step(REPLAY, tool, self._opening_command(options), name)
             if copy.sql(ROWS) != rows:
                 raise RunFailed(f"{name} has recovered other rows than {rows}")
             command([copy.program("pg_ctl"), "stop", "-D", self.copy, "-m", "immediate"])

@@ -24,6 +24,15 @@ final class Shop {
 
     /** Makes the tables, and takes a backup. The WAL after it has transfers, and is archived. */
     static PostgresServer open(Cluster cluster) throws SQLException {
+        return open(cluster, session -> {});
+    }
+
+    interface Preparation {
+        void on(Connection session) throws SQLException;
+    }
+
+    /** Does the same, with more work before the backup. */
+    static PostgresServer open(Cluster cluster, Preparation more) throws SQLException {
         cluster.giveDirectory();
         cluster.initRepositories();
         PostgresServer server = cluster.newServer(Map.of(
@@ -51,6 +60,7 @@ final class Shop {
             try (Connection other = server.connect("other")) {
                 execute(other, "CREATE TABLE t USING heap AS SELECT g FROM generate_series(1, 100000) g");
             }
+            more.on(session);
             execute(session, "VACUUM FREEZE");
             cluster.backup(server);
             transfer(session, 1, 20);

@@ -107,8 +107,7 @@ final class ManualTest {
                 prepare(host, code.text());
                 String command = code.text()
                         .replace(ACCIDENT, moment)
-                        .replace("--to NAME", "--to second")
-                        .replace("cluster.prod.", "cluster.main.");
+                        .replace("--to NAME", "--to second");
                 if (command.contains("LABEL")) {
                     command = command.replace("LABEL", host.oldestBackup());
                 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.pipeline.filling.FillingDirectory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -112,6 +113,8 @@ final class FindingsTest {
                         .note(new PromotionFiles.Wait(
                                 PromotionFiles.Stage.REQUESTED, Instant.EPOCH, Instant.EPOCH, Lsn.INVALID));
             }
+            // The record of this filling is lost, and nothing is mounted.
+            case FILLING_UNFINISHED, FILLING_STUCK -> Files.createDirectories(cluster.data.resolve(FillingDirectory.NAME + "/base"));
             case PG_WAL_UNREADABLE -> ScratchDirectory.delete(status(""));
             case KEY_UNAVAILABLE -> cluster.loseKeyRing();
             case WAL_UNENCRYPTED -> cluster.withWalRangesOn(2);

@@ -167,7 +167,7 @@ final class ShortOutputTest {
                 name,
                 page,
                 ended.said()
-                        .replaceAll("\\bprod\\b", page.matches(".*/(backup|restore)\\.md") ? "prod" : "main")
+                        .replaceAll("\\bprod\\b", "main")
                         .replace(directory + "/repository", "/backup/tidemark")
                         .replace(directory + "/run", "/run/postgresql")
                         .replace(directory.toString(), "/srv")

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 public record FillingDirectory(Path dataDirectory) {
     public static final String NAME = "tidemark.filling";
     public static final FilePath BASE = FilePath.of("base");
+    /** The file system that serves it. */
+    public static final String PROGRAM = "tidemark-fs";
     /** It lies in the data directory, so that it outlives the filling. */
     public static final String LOG = "tidemark-filling.log";
 

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.filling;
 
+import java.nio.file.Files;
+import java.util.OptionalLong;
+import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -59,15 +62,30 @@ public record FillingStatus(
     /** Blocks. */
     public static FillingStatus of(Path dataDirectory) {
         FillingDirectory filling = new FillingDirectory(dataDirectory);
+        if (filling.exists() && Files.notExists(dataDirectory.resolve(PgControl.PATH))) {
+            return stopped(dataDirectory, "its restore has not ended; if it was interrupted, run it again");
+        }
         try {
             return filling.exists() && !filling.isFilled() ? unfinished(filling) : filled(filling);
         } catch (IOException | TidemarkException unreadable) {
             // The filling may have ended while its files were read.
             return !filling.exists() || filling.isFilled()
                     ? filled(filling)
-                    : new FillingStatus(
-                            dataDirectory, State.STOPPED, null, null, 0, 0, SystemWords.of(unreadable), List.of());
+                    : stopped(dataDirectory, SystemWords.of(unreadable));
         }
+    }
+
+    private static FillingStatus stopped(Path dataDirectory, String why) {
+        return new FillingStatus(dataDirectory, State.STOPPED, null, null, 0, 0, why, List.of());
+    }
+
+    /** A filler that cannot even start leaves no word of its own. */
+    private static @Nullable String problem(FillingDirectory filling, FillingTrouble trouble, long process) {
+        boolean hasNoFiller = ProcessHandle.of(process)
+                .filter(found -> found.info().command().orElse("").contains(FillingDirectory.PROGRAM))
+                .filter(found -> found.children().findAny().isEmpty())
+                .isPresent();
+        return trouble.problem() == null && hasNoFiller ? "the process that fetches them does not run: see " + filling.log() : trouble.problem();
     }
 
     private static FillingStatus filled(FillingDirectory filling) {
@@ -95,16 +113,16 @@ public record FillingStatus(
                 damaged.add(file.inCluster().toString());
             }
         });
-        boolean runs = filling.process().isPresent();
+        OptionalLong process = filling.process();
         State running = record.mode() == FillingRecord.Mode.ALL ? State.FILLING : State.ON_DEMAND;
         return new FillingStatus(
                 filling.dataDirectory(),
-                runs ? running : State.STOPPED,
+                process.isPresent() ? running : State.STOPPED,
                 record.claim().label(),
                 record.started(),
                 map.bytes(),
                 missing.get() * map.pageBytes(),
-                runs ? trouble.problem() : null,
+                process.isPresent() ? problem(filling, trouble, process.getAsLong()) : null,
                 damaged);
     }
 }

@@ -105,6 +105,9 @@ final class InfoOverview {
         if (backup.state() == State.UNFINISHED) {
             return "running, interrupted or failed";
         }
+        if (backup.claimed()) {
+            return (backup.held() ? "held, " : "") + "claimed by an instant recovery";
+        }
         return backup.held() ? "held" : backup.expiring() == null ? "" : "expired";
     }
 }

@@ -30,7 +30,7 @@ import reactor.core.scheduler.Scheduler;
 
 /** Runs {@code tidemark-fs}, the file system through which the server of an instant recovery reads. The methods block. */
 public record FileSystemProgram(Path program) {
-    public static final String NAME = "tidemark-fs";
+    public static final String NAME = FillingDirectory.PROGRAM;
 
     private static final Path DEVICE = Path.of("/dev/fuse");
     private static final String HELPER = "fusermount3";
@@ -97,7 +97,6 @@ public record FileSystemProgram(Path program) {
      * @return what the file system has said meanwhile
      */
     public String start(FillingDirectory filling, List<String> filler) throws IOException {
-        unmount(filling);
         if (Files.notExists(filling.log())) {
             Files.createFile(
                     filling.log(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

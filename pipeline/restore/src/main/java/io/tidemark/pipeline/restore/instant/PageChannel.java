@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -27,6 +28,8 @@ final class PageChannel implements AutoCloseable {
     private final UnixDomainSocketAddress address;
     private final int pageBytes;
     private final Queue<SocketChannel> idle = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean isClosed;
 
     PageChannel(Path socket, int pageBytes) {
         this.address = UnixDomainSocketAddress.of(socket);
@@ -112,6 +115,9 @@ final class PageChannel implements AutoCloseable {
     }
 
     private ByteBuffer ask(int answerBytes, ByteBuffer... question) throws IOException {
+        if (isClosed) {
+            throw new ClosedChannelException();
+        }
         SocketChannel known = idle.poll();
         SocketChannel channel = known == null ? SocketChannel.open(address) : known;
         try {
@@ -141,8 +147,10 @@ final class PageChannel implements AutoCloseable {
         return into;
     }
 
+    /** No page is sent after this, so the keys may be wiped while other threads still encrypt with them. */
     @Override
     public void close() throws IOException {
+        isClosed = true;
         for (SocketChannel channel = idle.poll(); channel != null; channel = idle.poll()) {
             channel.close();
         }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.instant;
 
+import reactor.core.scheduler.Scheduler;
+import static java.util.Objects.requireNonNullElse;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
@@ -56,24 +58,25 @@ final class PageSources implements AutoCloseable {
     PageSources(
             List<Mono<RestoreSource>> repositories,
             Function<RestoreSource, OpenedBackup> opening,
-            PageChannel channel) {
+            PageChannel channel, Scheduler timer) {
         this.channel = channel;
         this.sources = repositories.stream()
                 .map(repository -> sequential(() -> opening.apply(await(repository)))
                         .doOnNext(opened::add)
-                        .cache(backup -> Duration.ofMillis(Long.MAX_VALUE), failure -> PAUSE, () -> PAUSE))
+                        .cache(backup -> Duration.ofMillis(Long.MAX_VALUE), failure -> PAUSE, () -> PAUSE, timer))
                 .toList();
     }
 
-    /** Opens the first repository, so that the first read need not wait for that. */
-    Mono<Void> prepare() {
-        return sources.get(0).onErrorComplete().then();
+    /** Opens the first repository, so that the first read need not wait for that. Empty if that fails. */
+    Mono<?> prepare() {
+        return sources.get(0).onErrorComplete();
     }
 
     /** @throws IOException if the file system has gone */
     Outcome fill(PageRange range, Urgency urgency) throws IOException {
         String away = null;
-        String damage = "the backup has other pages";
+        String damage = null;
+        String unusable = "no repository has these pages";
         int first = preferred;
         BitSet here = channel.here(range);
         for (int tried = 0; tried < sources.size() && here.cardinality() < range.count(); tried++) {
@@ -91,14 +94,19 @@ final class PageSources implements AutoCloseable {
                 }
                 throw requireNonNull(local.getCause());
             } catch (StoreException | TidemarkException | CryptoException failure) {
-                away = String.valueOf(failure.getMessage());
+                // A repository without this backup has nothing to wait for. But if none has it, or the keys are damaged, no relation is to blame.
+                if (Unreadable.isDamagedOrMissing(failure)) {
+                    unusable = String.valueOf(failure.getMessage());
+                } else {
+                    away = String.valueOf(failure.getMessage());
+                }
             }
             here = channel.here(range);
         }
         if (here.cardinality() == range.count()) {
             return new Filled();
         }
-        return away != null ? new Away(away) : new Damaged(here.nextClearBit(range.first()), damage);
+        return away != null || damage == null ? new Away(requireNonNullElse(away, unusable)) : new Damaged(here.nextClearBit(range.first()), damage);
     }
 
     /** Returns the damage that it has met; null if all pages were delivered. */
@@ -109,8 +117,7 @@ final class PageSources implements AutoCloseable {
                         .onErrorResume(
                                 Unreadable::isDamagedOrMissing,
                                 damage -> backup.deliverWhatIsSound(range, here, urgency, into)
-                                        .thenReturn(damage)))
-                .onErrorResume(Unreadable::isDamagedOrMissing, Mono::just);
+                                        .thenReturn(damage)));
         if (urgency == Urgency.BACKGROUND || sources.size() == 1) {
             return awaitOptional(work).orElse(null);
         }

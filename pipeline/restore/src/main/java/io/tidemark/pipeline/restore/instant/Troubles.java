@@ -55,11 +55,7 @@ final class Troubles {
             waits(refused.why());
             return;
         }
-        if (problem != null) {
-            problem = null;
-            means.events().report(Event.of(GOES_ON));
-            save();
-        }
+        none();
         if (outcome instanceof PageSources.Damaged lost) {
             PageMap.Deferred file = map.files().get(range.file());
             Set<Integer> pages = damaged.computeIfAbsent(file.path(), any -> new TreeSet<>());
@@ -71,6 +67,15 @@ final class Troubles {
                                 .with("why", lost.why()));
                 save();
             }
+        }
+    }
+
+    /** Says that pages can be had. */
+    synchronized void none() {
+        if (problem != null) {
+            problem = null;
+            means.events().report(Event.of(GOES_ON));
+            save();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.operation.filling;
 
+import io.tidemark.pipeline.filling.FillingTrouble;
+import static java.util.Objects.requireNonNullElse;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static java.util.Objects.requireNonNull;
@@ -186,7 +188,14 @@ public final class FillingOperation {
     public void deliver() {
         changing(() -> {
             if (!filling.isFilled()) {
-                fill(filling.record());
+                try {
+                    fill(filling.record());
+                } catch (TidemarkException failure) {
+                    // The cause of an outage is saved already, and says more than this failure.
+                    FillingTrouble known = filling.trouble();
+                    filling.save(new FillingTrouble(requireNonNullElse(known.problem(), failure.getMessage()), known.damaged()));
+                    throw failure;
+                }
             }
             pause(BEFORE_UNMOUNT);
             site.events()

@@ -69,10 +69,11 @@ final class InstantSteps {
                     plan.request(),
                     "Patroni manages this cluster, and would copy, rewind or remove the unfinished directory");
         }
+        // A directory that exists may be on another disk than its parent. A cluster that is renamed cannot be.
+        boolean isEmpty = plan.request().destination().onto() == Destination.Onto.NOTHING && Files.isDirectory(plan.directory());
         Path parent = plan.directory().getParent();
         if (!mode.isDryRun()) {
-            new FileSystemProgram(instant.program())
-                    .obstacleIn(parent != null && Files.isWritable(parent) ? parent : plan.directory())
+            new FileSystemProgram(instant.program()).obstacleIn(!isEmpty && parent != null && Files.isWritable(parent) ? parent : plan.directory())
                     .ifPresent(why -> {
                         throw refusal(plan.request(), "it needs FUSE, and " + why);
                     });
