@@ -12,7 +12,7 @@ Name: tidemark
 Version: %{tidemark_version}
 Release: 1
 Summary: Continuous backup for PostgreSQL
-License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND MIT AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND 0BSD AND CC0-1.0 AND MIT-0 AND PostgreSQL
+License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND LGPL-2.1-or-later AND LGPL-2.1-only AND MIT AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND 0BSD AND CC0-1.0 AND MIT-0 AND PostgreSQL
 
 # The libraries of the Java runtime are private, so other packages must not find them here.
 AutoReqProv: no
@@ -24,6 +24,8 @@ Requires(posttrans): coreutils findutils
 Requires(preun): coreutils grep util-linux
 # If root runs the demo, it needs setpriv.
 Recommends: util-linux
+# Only an instant recovery needs it.
+Recommends: fuse3
 
 %description
 Tidemark archives the write-ahead log of PostgreSQL as it is written, takes
@@ -66,7 +68,7 @@ fi
 %postun
 # Keys and configuration in /etc/tidemark stay, because all backups are lost without the keys.
 if [ "$1" = 0 ]; then
-    rm -rf /usr/lib/tidemark
+    rm -rf /usr/lib/tidemark /etc/systemd/system/multi-user.target.wants/tidemark-filling@*.service
     [ ! -d /run/systemd/system ] || systemctl daemon-reload >/dev/null || true
     if [ -d /etc/tidemark ] && ! rmdir /etc/tidemark 2>/dev/null; then
         echo "tidemark: /etc/tidemark stays, with the keys of the backups"
@@ -77,6 +79,7 @@ fi
 %defattr(-,root,root,-)
 /usr/bin/tidemark
 /usr/lib/systemd/system/tidemark.service
+/usr/lib/systemd/system/tidemark-filling@.service
 /usr/lib/tidemark
 /usr/share/bash-completion/completions/tidemark
 /usr/share/tidemark

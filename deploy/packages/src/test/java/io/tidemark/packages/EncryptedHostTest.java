@@ -7,11 +7,12 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The main job on a host: pg_tde under systemd, its keys at PyKMIP, WAL in MinIO, a reboot, and a point-in-time recovery. It runs last. */
+/** The main job on a host: pg_tde under systemd, its keys at PyKMIP, WAL in MinIO, a reboot, a point-in-time recovery, and an instant one. It runs last. */
 @Isolated
 final class EncryptedHostTest {
     private static final String DATA = "/var/lib/pgsql/17/data";
     private static final String UNIT = "postgresql-17";
+    private static final String OLDER = "cd / && /opt/older/usr/lib/tidemark/package/bin/tidemark ";
     private static final String ROWS = "SELECT count(*), md5(string_agg(note, '' ORDER BY n)) FROM cargo";
 
     /** Has the name and the variable that the packages for Red Hat's family use. The server may be built without systemd's library. */
@@ -70,10 +71,35 @@ final class EncryptedHostTest {
             if (!older.isEmpty()) {
                 requireOlderReleaseReads(host, site);
             }
+            recoverInstantly(host, server, older);
             assertThat(host.run("grep -rlF contraband /shared/minio /var/lib/pgsql /var/lib/postgresql /tmp"))
                     .as("files with plaintext")
                     .isEqualTo(new TestHost.Outcome(1, ""));
         }
+    }
+
+    /** The host reboots in the middle of a filling, after a rotation and a DROP, and then dies. */
+    private static void recoverInstantly(TestHost host, String server, String older) throws IOException {
+        InstantRecovery recovery = new InstantRecovery(host, UNIT, DATA);
+        String ballast = recovery.prepare();
+        recovery.commit();
+        recovery.begin("--pg-bin " + server + "/bin");
+        if (!older.isEmpty()) {
+            // Version 1.2.0 does not know claims, and must read a repository that has one.
+            host.asPostgres(OLDER + "verify");
+        }
+        host.sql("SELECT pg_tde_create_key_using_global_key_provider('later', 'kms')");
+        host.sql("SELECT pg_tde_set_default_key_using_global_key_provider('later', 'kms')");
+        host.sql("SELECT pg_tde_set_server_key_using_global_key_provider('later', 'kms')");
+        host.sql("DROP TABLE dropped");
+        recovery.commit();
+        assertThat(host.shutDown(DATA)).isEmpty();
+        recovery.boot(2);
+        recovery.commit();
+        host.kill();
+        recovery.boot(3);
+        recovery.finish(ballast);
+        assertThat(host.sql("SELECT pg_tde_is_encrypted('ballast')")).isEqualTo("t");
     }
 
     /** A full backup on a later timeline has spares of its key files and of its history file, which version 1.2.0 does not know. */
@@ -81,9 +107,8 @@ final class EncryptedHostTest {
         site.tidemark("backup --full --checkpoint fast");
         host.succeed("find /shared/minio -path '*/spare/backup/*.history*' | grep -q .");
         host.succeed("dpkg-deb -x /older.deb /opt/older && install -d -m 0700 -o postgres /var/lib/pgsql/copy");
-        String older = "cd / && /opt/older/usr/lib/tidemark/package/bin/tidemark ";
-        host.asPostgres(older + "verify --deep");
-        host.asPostgres(older + "restore --to /var/lib/pgsql/copy --immediate");
+        host.asPostgres(OLDER + "verify --deep");
+        host.asPostgres(OLDER + "restore --to /var/lib/pgsql/copy --immediate");
     }
 
     private static void encrypt(TestHost host, String server) throws IOException {

@@ -80,6 +80,11 @@ final class TestHost implements AutoCloseable {
         }
     }
 
+    /** Kills all processes of the host at once. */
+    void kill() throws IOException {
+        script("kill", List.of()).success("kill");
+    }
+
     /** Returns where this machine has the host's {@code /shared}. */
     Path shared() {
         return directory.resolve("shared");
@@ -175,7 +180,7 @@ final class TestHost implements AutoCloseable {
     @Override
     public void close() throws IOException {
         run(
-                "journalctl -n 80 -o short-precise -u tidemark -u 'postgres*' -u kms; tail -n 30 /var/log/postgresql/*.log");
+                "journalctl -n 80 -o short-precise -u 'tidemark*' -u 'postgres*' -u kms; tail -n 30 /var/log/postgresql/*.log");
         remove();
         Runtime.getRuntime().removeShutdownHook(removal);
     }

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +100,18 @@ public final class Fuse implements AutoCloseable {
                 "--set=cluster.prod.connection=" + cluster.connection(server)));
         words.addAll(List.of(options));
         return words.toArray(String[]::new);
+    }
+
+    /** Makes each filler that starts from now on fetch only what the server reads, so that a test does not depend on its pace. */
+    public void hold(Path data) throws IOException {
+        Path record = data.resolve(FillingDirectory.NAME).resolve("filling.json");
+        Path changed = Files.writeString(
+                record.resolveSibling("held"),
+                Files.readString(record).replace("\"fill\":\"all\"", "\"fill\":\"read\""),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.SYNC);
+        cluster.programs().account().give(changed);
+        Files.move(changed, record, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Returns the process of {@code tidemark-fs} that serves a data directory. */

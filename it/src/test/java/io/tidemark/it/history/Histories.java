@@ -1,17 +1,19 @@
 package io.tidemark.it.history;
 
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /** Runs histories one after the other, and prints all that is known about one that fails. */
 final class Histories {
     private final TestEnvironment environment;
-    private final S3Servers buckets;
+    private final Supplier<S3Server> buckets;
     private final Step.Action end;
 
     Histories(TestEnvironment environment, S3Servers buckets) {
@@ -19,6 +21,11 @@ final class Histories {
     }
 
     Histories(TestEnvironment environment, S3Servers buckets, Step.Action end) {
+        this(environment, () -> buckets.s3proxy().http(), end);
+    }
+
+    /** @param buckets starts the server for layouts with a bucket */
+    Histories(TestEnvironment environment, Supplier<S3Server> buckets, Step.Action end) {
         this.end = end;
         this.environment = environment;
         this.buckets = buckets;

@@ -209,7 +209,7 @@ final class History {
 
     /** Runs a command of Tidemark. It may fail, but never with a bug or with a complaint about its options. */
     Programs.Outcome tidemark(List<String> words) throws IOException {
-        Product product = production.cluster().product();
+        Product product = production.product(words);
         Programs.Outcome outcome =
                 product.run(words.get(0), words.subList(1, words.size()).toArray(String[]::new));
         if (!words.contains("--json")) {

@@ -113,6 +113,22 @@ record Layout(
                 encrypted);
     }
 
+    /** Returns the same layout without a mount point in the data directory, and without an optional repository. */
+    Layout forRestoresInPlace() {
+        return new Layout(
+                wal == Wal.MOUNTED ? Wal.PLAIN : wal,
+                tablespace,
+                linkedConfiguration,
+                hasSecondRepository() ? List.of("first", "second") : repositories,
+                bucket,
+                daemon,
+                processors,
+                encrypted,
+                summaries,
+                major,
+                sftp);
+    }
+
     /** Where {@code pg_wal} is. */
     enum Wal {
         PLAIN,

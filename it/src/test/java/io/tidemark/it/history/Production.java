@@ -3,14 +3,16 @@ package io.tidemark.it.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Fuse;
 import io.tidemark.it.cluster.MajorUpgrade;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestClock;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.PyKmip;
-import io.tidemark.it.s3.S3Servers;
+import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.proxy.ChaosProxy;
+import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +59,10 @@ final class Production implements AutoCloseable {
     private @Nullable Path movingFile;
     private @Nullable Connection session;
     private @Nullable Outage outage;
+    private @Nullable Fuse fuse;
     private int names;
 
-    Production(TestEnvironment environment, S3Servers buckets, Layout layout) throws IOException {
+    Production(TestEnvironment environment, Supplier<S3Server> buckets, Layout layout) throws IOException {
         this.environment = environment;
         this.layout = layout;
         kms = layout.keyServer() ? PyKmip.startedIn(environment.scratch().readable(environment.nextName())) : null;
@@ -69,9 +73,9 @@ final class Production implements AutoCloseable {
             cluster.withPgTde().withOtherPrincipalKey();
         }
         ssh = layout.sftp() ? cluster.overSftp("first") : null;
-        bucket = layout.bucket() ? new ChaosProxy(buckets.s3proxy().http().endpoint()) : null;
+        bucket = layout.bucket() ? new ChaosProxy(buckets.get().endpoint()) : null;
         if (bucket != null) {
-            cluster.inBucket("second", buckets.s3proxy().http(), bucket.endpoint());
+            cluster.inBucket("second", buckets.get(), bucket.endpoint());
         }
         cluster.withKeys(
                 cluster.keys() + """
@@ -142,6 +146,19 @@ final class Production implements AutoCloseable {
 
     void movingFile(Path file) {
         movingFile = file;
+    }
+
+    /** Lets commands mount from now on. The server must be stopped. */
+    Fuse withFuse() throws IOException {
+        fuse = new Fuse(cluster);
+        return fuse;
+    }
+
+    /** Returns Tidemark for a command with these words. */
+    Product product(List<String> words) {
+        return fuse != null && (words.contains("--instant") || words.contains("filling"))
+                ? fuse.product()
+                : cluster.product();
     }
 
     void give(Path path) {
@@ -267,7 +284,7 @@ final class Production implements AutoCloseable {
         return session;
     }
 
-    private void disconnect() throws SQLException {
+    void disconnect() throws SQLException {
         if (session != null) {
             session.close();
             session = null;
@@ -381,6 +398,9 @@ final class Production implements AutoCloseable {
         crash();
         outage(null);
         unmount();
+        if (fuse != null) {
+            fuse.close();
+        }
         cluster.close();
         if (bucket != null) {
             bucket.close();

@@ -338,6 +338,11 @@ final class Restores {
      */
     Commit verified(PostgresServer server, Target target, Set<String> usable) throws SQLException {
         server.start();
+        return compared(server, target, usable);
+    }
+
+    /** Does the same for a server that runs. */
+    Commit compared(PostgresServer server, Target target, Set<String> usable) throws SQLException {
         try (Connection session = server.connect()) {
             Cluster.awaitPromotion(session);
             Contents found = Contents.of(session);

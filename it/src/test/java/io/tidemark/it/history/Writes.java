@@ -43,9 +43,12 @@ final class Writes {
     }
 
     static void transaction(History history, int size) throws SQLException {
+        transaction(history, history.oneOf(history.ledger().contents().tables().keySet()), size);
+    }
+
+    static void transaction(History history, String table, int size) throws SQLException {
         Random random = history.random();
         Contents before = history.ledger().contents();
-        String table = history.oneOf(before.tables().keySet());
         Map<Integer, String> changed = new TreeMap<>();
         for (int i = 0; i < size; i++) {
             changed.put(random.nextInt(IDS), text(random));
@@ -94,7 +97,7 @@ final class Writes {
 
     static void create(History history, String table, String where) throws SQLException {
         // A backup always reads the first MiB of a file, so summaries need longer tables. These have one row in a page.
-        String sparse = history.layout().summaries() ? " WITH (fillfactor = 10)" : "";
+        String sparse = history.layout().summaries() && !where.contains("fillfactor") ? " WITH (fillfactor = 10)" : "";
         history.commit(
                 "CREATE TABLE " + table + " (id integer PRIMARY KEY, content text NOT NULL)" + sparse + where,
                 history.ledger().contents().withTable(table, Map.of()));

@@ -1,30 +1,19 @@
 package io.tidemark.it.instant;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.nio.file.Files;
-import io.tidemark.it.cluster.Fuse;
-import java.io.IOException;
-import java.util.List;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import java.sql.SQLException;
-import io.tidemark.it.cluster.TestEnvironment;
-import org.junit.jupiter.api.TestInstance;
-import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.Damage;
-import io.tidemark.it.cluster.Repositories;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import java.sql.Connection;
-import java.util.concurrent.FutureTask;
+import io.tidemark.it.cluster.Fuse;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Restores copies of one {@link Shop}. They do not fill, so that their pages stay missing until the test wants them. */
 @ExtendWith(TestEnvironment.Provided.class)

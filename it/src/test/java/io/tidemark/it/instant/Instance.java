@@ -1,48 +1,44 @@
 package io.tidemark.it.instant;
 
-import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.layout.ClaimName;
-import java.nio.file.Files;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.filling.FillingStatus;
-import io.tidemark.it.cluster.Fuse;
-import java.util.HashMap;
-import java.io.IOException;
-import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
-import io.tidemark.pipeline.catalog.manifest.LayoutLine;
-import java.nio.file.LinkOption;
-import java.util.List;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestReader;
-import java.util.Map;
-import io.tidemark.it.cluster.Mounts;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.pack.PackReader;
-import java.nio.file.Path;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.pipeline.extras.scratch.Programs;
-import io.tidemark.pipeline.catalog.pack.ReadingTurns;
-import java.sql.SQLException;
-import io.tidemark.crypto.seal.SealGeometry;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
-import java.util.stream.Stream;
-import java.io.UncheckedIOException;
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Damage;
+import io.tidemark.it.cluster.Fuse;
+import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.Repositories;
+import io.tidemark.pipeline.catalog.layout.ClaimName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Layout;
+import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
+import io.tidemark.pipeline.catalog.manifest.LayoutLine;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.pack.PackReader;
+import io.tidemark.pipeline.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.filling.FillingDirectory;
+import io.tidemark.pipeline.filling.FillingStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
 
 /** One server that was restored with {@code --instant}, and what tests do to its filling. */
 record Instance(Cluster cluster, Fuse fuse, PostgresServer server) {
@@ -84,14 +80,19 @@ record Instance(Cluster cluster, Fuse fuse, PostgresServer server) {
         requireMissingPages();
         Fuse.killFileSystem(server);
         filling("--continue");
-        assertThat(server.isRunning()).as("the server that has lost its files runs").isFalse();
+        assertThat(server.isRunning())
+                .as("the server that has lost its files runs")
+                .isFalse();
         server.start();
     }
 
     /** Fetches all pages, and requires an ordinary data directory. */
     void finish(String... options) throws IOException {
-        assertThat(filling(Stream.concat(Stream.of("--fill", "--wait"), Stream.of(options)).toArray(String[]::new))).contains("is an ordinary data directory");
-        assertThat(Files.isDirectory(data().resolve("base"), LinkOption.NOFOLLOW_LINKS)).isTrue();
+        assertThat(filling(Stream.concat(Stream.of("--fill", "--wait"), Stream.of(options))
+                        .toArray(String[]::new)))
+                .contains("is an ordinary data directory");
+        assertThat(Files.isDirectory(data().resolve("base"), LinkOption.NOFOLLOW_LINKS))
+                .isTrue();
         assertThat(data().resolve(FillingDirectory.NAME)).doesNotExist();
         assertThat(Mounts.below(data())).isEmpty();
     }
@@ -127,17 +128,33 @@ record Instance(Cluster cluster, Fuse fuse, PostgresServer server) {
     void flipChunk(String repository, String path) throws IOException {
         ClaimName claim = new FillingDirectory(data()).record().claim();
         Repositories.opened(cluster, repository, (store, objects) -> {
-            List<ManifestLine> lines = Await.awaitList(ManifestReader.lines(objects.file(ObjectNames.manifest(claim.system(), claim.label())), "manifest"));
+            List<ManifestLine> lines = Await.awaitList(ManifestReader.lines(
+                    objects.file(ObjectNames.manifest(claim.system(), claim.label())), "manifest"));
             Map<Integer, ManifestLine.Pack> packs = new HashMap<>();
-            lines.stream().filter(ManifestLine.Pack.class::isInstance).map(ManifestLine.Pack.class::cast).forEach(pack -> packs.put(pack.number(), pack));
-            StoredFile file = lines.stream().filter(StoredFile.class::isInstance).map(StoredFile.class::cast).filter(one -> one.path().toString().equals(path)).findFirst().orElseThrow();
-            StoredChunks chunks = new StoredChunks(new PackReader(objects, new ReadingTurns(1)), claim.system(), packs, objects.cpu());
+            lines.stream()
+                    .filter(ManifestLine.Pack.class::isInstance)
+                    .map(ManifestLine.Pack.class::cast)
+                    .forEach(pack -> packs.put(pack.number(), pack));
+            StoredFile file = lines.stream()
+                    .filter(StoredFile.class::isInstance)
+                    .map(StoredFile.class::cast)
+                    .filter(one -> one.path().toString().equals(path))
+                    .findFirst()
+                    .orElseThrow();
+            StoredChunks chunks = new StoredChunks(
+                    new PackReader(objects, new ReadingTurns(1)), claim.system(), packs, objects.cpu());
             Layout layout = LayoutLine.read(Await.await(chunks.read(file.layout())));
-            ChunkReference chunk = ((LayoutChunk.Stored) layout.chunks().get(layout.chunks().size() / 2)).reference();
+            ChunkReference chunk =
+                    ((LayoutChunk.Stored) layout.chunks().get(layout.chunks().size() / 2)).reference();
             try {
                 Damage.flipByte(
-                        cluster.repository(repository).resolve("prod").resolve(chunks.nameOf(chunks.pack(chunk.pack())).value()),
-                        SealGeometry.sealedOffsetOfSegment(SealGeometry.segmentOf(chunk.offset() + chunk.storedLength() / 2)) + 100);
+                        cluster.repository(repository)
+                                .resolve("prod")
+                                .resolve(
+                                        chunks.nameOf(chunks.pack(chunk.pack())).value()),
+                        SealGeometry.sealedOffsetOfSegment(
+                                        SealGeometry.segmentOf(chunk.offset() + chunk.storedLength() / 2))
+                                + 100);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -1,30 +1,22 @@
 package io.tidemark.it.instant;
 
-import java.nio.file.Files;
-import io.tidemark.it.cluster.Fuse;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import io.tidemark.it.cluster.TestEnvironment;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.time.Duration;
-import java.util.List;
-import io.tidemark.it.cluster.Mounts;
-import io.tidemark.pipeline.extras.scratch.Programs;
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.Damage;
-import io.tidemark.it.cluster.Repositories;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.it.cluster.Fuse;
+import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 
 /** A copy runs on its mount, and survives the end of each of its processes. */
 final class InstantCopyTest extends Copies {
@@ -60,7 +52,10 @@ final class InstantCopyTest extends Copies {
         Shop.requireTransfers(copy.server(), transfers);
         assertThat(fuse.run("filling", "--claims")).contains("no filling claims");
         copy.server().stopAtOnce();
-        Cluster.await(copy.server(), () -> Fuse.processesIn(copy.data()).stream().noneMatch(fileSystem::equals), "the file system ends with its last file");
+        Cluster.await(
+                copy.server(),
+                () -> Fuse.processesIn(copy.data()).stream().noneMatch(fileSystem::equals),
+                "the file system ends with its last file");
         copy.server().start();
         Shop.requireTransfers(copy.server(), transfers);
     }
@@ -71,7 +66,8 @@ final class InstantCopyTest extends Copies {
         String file = copy.one("SELECT pg_relation_filepath('shrunk')");
 
         assertThat(copy.status().missingBytes()).isGreaterThan(copy.status().bytes() * 3 / 4);
-        assertThat(copy.one("SHOW recovery_prefetch") + " " + copy.one("SHOW fsync")).isEqualTo("off on");
+        assertThat(copy.one("SHOW recovery_prefetch") + " " + copy.one("SHOW fsync"))
+                .isEqualTo("off on");
         assertThat(usedBytes(copy.own(file))).isLessThan(64 << 10);
         assertThat(copy.one("SELECT g FROM shrunk LIMIT 1")).isEqualTo("1");
         assertThat(usedBytes(copy.own(file))).isBetween(1L << 20, (1L << 20) + (64 << 10));
@@ -86,7 +82,11 @@ final class InstantCopyTest extends Copies {
     }
 
     private long usedBytes(Path file) {
-        return 512 * Long.parseLong(cluster.programs().run(List.of("stat", "-c%b", file.toString()), cluster.directory(), Duration.ofMinutes(1)).output().strip());
+        return 512
+                * Long.parseLong(cluster.programs()
+                        .run(List.of("stat", "-c%b", file.toString()), cluster.directory(), Duration.ofMinutes(1))
+                        .output()
+                        .strip());
     }
 
     @Test
@@ -106,10 +106,13 @@ final class InstantCopyTest extends Copies {
         copy.crashAndContinue();
         copy.finish();
 
-        assertThat(copy.one("SELECT (SELECT count(*) FROM shrunk) || ' ' || (SELECT count(*) FROM rewritten)")).isEqualTo("50009 100000");
-        try (Connection twin = copy.server().connect("twin"); Connection reborn = copy.server().connect("reborn")) {
+        assertThat(copy.one("SELECT (SELECT count(*) FROM shrunk) || ' ' || (SELECT count(*) FROM rewritten)"))
+                .isEqualTo("50009 100000");
+        try (Connection twin = copy.server().connect("twin");
+                Connection reborn = copy.server().connect("reborn")) {
             assertThat(text(twin, "SELECT count(*) FROM t")).isEqualTo("100000");
-            assertThat(text(reborn, "SELECT count(*) FROM pg_class WHERE relname = 't'")).isEqualTo("0");
+            assertThat(text(reborn, "SELECT count(*) FROM pg_class WHERE relname = 't'"))
+                    .isEqualTo("0");
         }
         Shop.requireTransfers(copy.server(), 20);
     }
@@ -124,7 +127,8 @@ final class InstantCopyTest extends Copies {
         copy.transfer(27, 28);
         copy.crashAndContinue();
         // These pages were pushed out of the server's small cache, and no checkpoint has synced them.
-        copy.run("WITH moved AS (UPDATE accounts SET balance = balance + 1 WHERE id % 300 = 0 AND id <= 30000 RETURNING 1) INSERT INTO moves SELECT count(*) FROM moved");
+        copy.run(
+                "WITH moved AS (UPDATE accounts SET balance = balance + 1 WHERE id % 300 = 0 AND id <= 30000 RETURNING 1) INSERT INTO moves SELECT count(*) FROM moved");
         copy.crashAndContinue();
         copy.transfer(30, 31);
         copy.server().stopAtOnce();
@@ -139,21 +143,33 @@ final class InstantCopyTest extends Copies {
         Instance copy = copy();
         copy.transfer(21, 29);
         copy.server().stop();
-        assertThat(cluster.fails(9, "backup", "--from-directory=" + copy.data())).contains("not filled yet");
+        assertThat(cluster.fails(9, "backup", "--from-directory=" + copy.data()))
+                .contains("not filled yet");
         copy.server().start();
         copy.transfer(30, 30);
         copy.server().stopAtOnce();
         Fuse.killFileSystem(copy.server());
 
-        assertThat(copy.server().tryStart().succeeded()).as("the start on a dead mount").isFalse();
-        assertThat(Mounts.succeeds("fusermount3", "-uz", copy.own("mount").toString())).isTrue();
-        assertThat(copy.server().tryStart().succeeded()).as("the start after a reboot").isFalse();
+        assertThat(copy.server().tryStart().succeeded())
+                .as("the start on a dead mount")
+                .isFalse();
+        assertThat(Mounts.succeeds("fusermount3", "-uz", copy.own("mount").toString()))
+                .isTrue();
+        assertThat(copy.server().tryStart().succeeded())
+                .as("the start after a reboot")
+                .isFalse();
         assertThat(copy.filling()).contains("does not run", "--continue");
         copy.fails(8, "--wait");
 
         copy.filling("--continue");
         copy.server().start();
-        List<String> baseBackup = List.of(cluster.clients().resolve("pg_basebackup").toString(), "--dbname=" + cluster.connection(copy.server()), "--pgdata=" + cluster.directory().resolve("second"), "--checkpoint=fast", "--no-sync", "--no-verify-checksums");
+        List<String> baseBackup = List.of(
+                cluster.clients().resolve("pg_basebackup").toString(),
+                "--dbname=" + cluster.connection(copy.server()),
+                "--pgdata=" + cluster.directory().resolve("second"),
+                "--checkpoint=fast",
+                "--no-sync",
+                "--no-verify-checksums");
         Programs.Outcome copied = cluster.programs().run(baseBackup, cluster.directory(), Duration.ofMinutes(5));
         assertThat(copied.succeeded()).isFalse();
         assertThat(copied.said()).contains("tidemark.filling/unfinished");
@@ -163,7 +179,8 @@ final class InstantCopyTest extends Copies {
     @Test
     void restoreThatIsKilled_isCompletedByTheSameCommand_andLeavesNoClaim() throws Exception {
         Instance copy = next();
-        Programs.Running restore = fuse.product().start("restore", fuse.instant(copy.server(), "--set=limits.download=256KiB"));
+        Programs.Running restore =
+                fuse.product().start("restore", fuse.instant(copy.server(), "--set=limits.download=256KiB"));
         Cluster.await(copy.server(), () -> Files.exists(copy.own("filling.json")), "the restore writes its files");
         restore.killNow();
         assertThat(restore.outcome(Duration.ofMinutes(1)).succeeded()).isFalse();

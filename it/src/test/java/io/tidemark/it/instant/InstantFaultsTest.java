@@ -1,31 +1,22 @@
 package io.tidemark.it.instant;
 
-import java.nio.file.Files;
-import io.tidemark.it.cluster.Fuse;
-import java.io.IOException;
-import java.util.List;
-import io.tidemark.it.cluster.Mounts;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import io.tidemark.pipeline.extras.scratch.Programs;
-import java.sql.SQLException;
-import org.junit.jupiter.api.Test;
-import io.tidemark.it.cluster.TestEnvironment;
-import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Damage;
-import io.tidemark.it.cluster.Repositories;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import java.sql.Connection;
+import io.tidemark.it.cluster.Fuse;
+import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** A page that cannot be had makes its reader wait or fail. It is never zeros. */
 final class InstantFaultsTest extends Copies {
@@ -79,7 +70,11 @@ final class InstantFaultsTest extends Copies {
             assertThat(lost.one("SELECT balance FROM accounts WHERE id = 1")).isEqualTo("0");
             assertThat(lost.fails(4, "--fill", "--wait")).contains(file);
             assertThat(cluster.product()
-                            .run("check", "--dry-run", "--set=cluster.prod.data-directory=" + lost.data(), "--set=cluster.prod.connection=" + cluster.connection(lost.server()))
+                            .run(
+                                    "check",
+                                    "--dry-run",
+                                    "--set=cluster.prod.data-directory=" + lost.data(),
+                                    "--set=cluster.prod.connection=" + cluster.connection(lost.server()))
                             .said())
                     .contains("[filling-stuck]", file + " is public.accounts in database postgres");
             lost.flipChunk("spare", file);
@@ -160,10 +155,17 @@ final class InstantFaultsTest extends Copies {
             assertThat(refused.said()).containsPattern("HINT: .*tidemark (?!.*--instant).*" + option);
         }
         Path patroni = Files.createFile(origin.dataDirectory().resolve("patroni.dynamic.json"));
-        assertThat(fuse.product().run("restore", fuse.instant(origin, "--in-place")).said()).contains("Patroni manages");
+        assertThat(fuse.product()
+                        .run("restore", fuse.instant(origin, "--in-place"))
+                        .said())
+                .contains("Patroni manages");
         Files.delete(patroni);
-        assertThat(fuse.product().run("restore", fuse.instant(origin, "--in-place", "--no-fill")).exit()).isEqualTo(2);
-        assertThat(cluster.fails(2, "restore", "--to=" + copy.data(), "--no-fill")).contains("--instant");
+        assertThat(fuse.product()
+                        .run("restore", fuse.instant(origin, "--in-place", "--no-fill"))
+                        .exit())
+                .isEqualTo(2);
+        assertThat(cluster.fails(2, "restore", "--to=" + copy.data(), "--no-fill"))
+                .contains("--instant");
         // Under root, the usual account may not gain the rights of fusermount3.
         if (!cluster.programs().account().prefix().isEmpty()) {
             assertThat(cluster.fails(8, "restore", fuse.instant(copy.server()))).contains("it needs FUSE", "--start");

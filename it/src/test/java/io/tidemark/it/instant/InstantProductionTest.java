@@ -1,42 +1,33 @@
 package io.tidemark.it.instant;
 
-import java.time.Duration;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.nio.file.Files;
-import io.tidemark.it.cluster.Fuse;
-import java.io.IOException;
-import java.util.List;
-import io.tidemark.it.cluster.Mounts;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.tidemark.it.cluster.PgTde;
-import io.tidemark.it.cluster.PlaintextSearch;
-import java.nio.file.attribute.PosixFilePermissions;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.pipeline.extras.scratch.Programs;
-import io.tidemark.it.kmip.PyKmip;
-import io.tidemark.it.s3.S3Servers;
-import java.sql.SQLException;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.tidemark.it.cluster.TestEnvironment;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.Damage;
-import io.tidemark.it.cluster.Repositories;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.it.cluster.Fuse;
+import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.cluster.PgTde;
+import io.tidemark.it.cluster.PlaintextSearch;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.kmip.PyKmip;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
-import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Production comes back with {@code --instant}. With {@code -Dtidemark.pg_tde} it is encrypted, with its keys at PyKMIP and its repository at MinIO. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
@@ -59,7 +50,8 @@ final class InstantProductionTest {
 
     @AfterEach
     void close() throws IOException {
-        try (cluster; PyKmip closed = kms) {
+        try (cluster;
+                PyKmip closed = kms) {
             fuse.close();
         }
     }
@@ -70,14 +62,15 @@ final class InstantProductionTest {
                 PgTde.addProvider(session, "kms", cluster, kms);
                 PgTde.rotate(session, "first", "kms");
             }
-            execute(session, "CREATE TABLE ballast AS SELECT (SELECT string_agg(sha256((g * 100 + i)::text::bytea), '') FROM generate_series(1, 60) i) noise FROM generate_series(1, 30000) g");
+            execute(
+                    session,
+                    "CREATE TABLE ballast AS SELECT (SELECT string_agg(sha256((g * 100 + i)::text::bytea), '') FROM generate_series(1, 60) i) noise FROM generate_series(1, 30000) g");
         }));
     }
 
     /** Stops the filling where it is, so that the test does not depend on its pace. */
     private static void hold(Instance instance) throws IOException {
-        Path record = instance.own("filling.json");
-        Files.writeString(record, Files.readString(record).replace("\"fill\":\"all\"", "\"fill\":\"read\""));
+        instance.fuse().hold(instance.data());
         Fuse.killFiller(instance.data());
         instance.requireMissingPages();
     }
@@ -89,7 +82,8 @@ final class InstantProductionTest {
     }
 
     @Test
-    void wrongTarget_isCorrected_andProductionGoesOnThroughACrashARotationAndAnExpiry(S3Servers buckets) throws Exception {
+    void wrongTarget_isCorrected_andProductionGoesOnThroughACrashARotationAndAnExpiry(S3Servers buckets)
+            throws Exception {
         if (ENCRYPTED) {
             kms = PyKmip.startedIn(environment.scratch().readable(environment.nextName()));
             cluster.withPgTde().inBucket("local", buckets.minio());
@@ -100,19 +94,30 @@ final class InstantProductionTest {
         production.transfer(21, 30);
         server.stopAtOnce();
 
-        String[] keys = ENCRYPTED ? new String[] {"--in-place", SLOW, "--new-internal-keys"} : new String[] {"--in-place", SLOW};
+        String[] keys = ENCRYPTED
+                ? new String[] {"--in-place", SLOW, "--new-internal-keys"}
+                : new String[] {"--in-place", SLOW};
         fuse.restore(server, "--in-place", SLOW, "--lsn=" + early);
         hold(production);
         assertThat(production.one("SELECT count(*) FROM moves")).isEqualTo("20");
-        assertThat(fuse.product().run("restore", fuse.instant(server, "--in-place", "--timeline=1")).said()).contains("stop it first");
+        assertThat(fuse.product()
+                        .run("restore", fuse.instant(server, "--in-place", "--timeline=1"))
+                        .said())
+                .contains("stop it first");
         assertThat(Fuse.fileSystem(production.data())).isPresent();
         server.stopAtOnce();
-        String second = fuse.restore(server, Stream.concat(Stream.of(keys), Stream.of("--timeline=1")).toArray(String[]::new));
+        String second = fuse.restore(
+                server,
+                Stream.concat(Stream.of(keys), Stream.of("--timeline=1")).toArray(String[]::new));
         hold(production);
 
         assertThat(second).contains("the filling of its instant recovery is ended", "tidemark filling --wait");
-        assertThat(production.one("SELECT count(*) FROM moves")).as("the commits that were never archived").isEqualTo("30");
-        assertThat(Mounts.below(cluster.directory())).filteredOn(point -> point.endsWith("mount")).containsExactly(production.own("mount"));
+        assertThat(production.one("SELECT count(*) FROM moves"))
+                .as("the commits that were never archived")
+                .isEqualTo("30");
+        assertThat(Mounts.below(cluster.directory()))
+                .filteredOn(point -> point.endsWith("mount"))
+                .containsExactly(production.own("mount"));
         assertThat(fuse.run("filling", "--claims").lines()).hasSize(1);
         requireProtected(production);
         if (ENCRYPTED) {
@@ -130,7 +135,8 @@ final class InstantProductionTest {
         cluster.backup(server);
         if (ENCRYPTED) {
             server.stop();
-            assertThat(PlaintextSearch.in(production.data(), Pattern.compile(Shop.SECRET))).isEmpty();
+            assertThat(PlaintextSearch.in(production.data(), Pattern.compile(Shop.SECRET)))
+                    .isEmpty();
         }
         PostgresServer later = cluster.restore("later");
         later.start();
@@ -146,11 +152,20 @@ final class InstantProductionTest {
             Cluster.archiveEverything(session);
         }
         Path ballast = production.own(production.one("SELECT pg_relation_filepath('ballast')"));
-        assertThat(Long.parseLong(cluster.programs().run(List.of("stat", "-c%b", ballast.toString()), cluster.directory(), Duration.ofMinutes(1)).output().strip()) * 512)
+        assertThat(Long.parseLong(cluster.programs()
+                                .run(
+                                        List.of("stat", "-c%b", ballast.toString()),
+                                        cluster.directory(),
+                                        Duration.ofMinutes(1))
+                                .output()
+                                .strip())
+                        * 512)
                 .as("the reserved room")
                 .isGreaterThanOrEqualTo(ballast.toFile().length());
         assertThat(cluster.product().run("info").said()).contains("[filling-unfinished]");
-        assertThat(cluster.fails(9, "backup", "--set=cluster.prod.connection=" + cluster.connection(production.server()))).contains("filling", "--wait");
+        assertThat(cluster.fails(
+                        9, "backup", "--set=cluster.prod.connection=" + cluster.connection(production.server())))
+                .contains("filling", "--wait");
         String label = String.valueOf(production.status().backup());
         assertThat(cluster.fails(8, "expire", label)).contains("an instant recovery still reads it");
         assertThat(cluster.fails(8, "leave", "local", "--note=retired")).contains("an instant recovery still reads");
@@ -165,16 +180,21 @@ final class InstantProductionTest {
         production.server().stop();
         Path system;
         try (Stream<Path> entries = Files.list(cluster.repository("local").resolve("prod"))) {
-            system = entries.filter(entry -> entry.getFileName().toString().matches("[0-9]+")).findFirst().orElseThrow();
+            system = entries.filter(entry -> entry.getFileName().toString().matches("[0-9]+"))
+                    .findFirst()
+                    .orElseThrow();
         }
-        Files.createDirectory(system.resolve("hold"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-xr-xr-x")));
+        Files.createDirectory(
+                system.resolve("hold"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-xr-xr-x")));
 
         Programs.Outcome refused = fuse.product().run("restore", fuse.instant(production.server(), "--in-place"));
         assertThat(refused.exit()).as(refused.said()).isEqualTo(8);
         assertThat(refused.said()).contains("cannot be claimed", "--without-claim");
         assertThat(production.own("")).doesNotExist();
 
-        assertThat(fuse.restore(production.server(), "--in-place", "--without-claim")).contains("cannot be claimed");
+        assertThat(fuse.restore(production.server(), "--in-place", "--without-claim"))
+                .contains("cannot be claimed");
         production.finish();
         Shop.requireTransfers(production.server(), 20);
     }
@@ -186,7 +206,8 @@ final class InstantProductionTest {
         Path recoveryKey = cluster.directory().resolve("safe/recovery.key");
         cluster.run("keys", "recovery-key", "--out", recoveryKey.toString());
         String recipient = "    - { provider: box }\n";
-        cluster.withKeys(cluster.keys().replace(recipient, recipient + "    - { recovery: " + recoveryKey + ".pub }\n"));
+        cluster.withKeys(
+                cluster.keys().replace(recipient, recipient + "    - { recovery: " + recoveryKey + ".pub }\n"));
         cluster.run("keys", "recipients", "--apply");
         cluster.backup(server);
         cluster.destroy(server);
@@ -197,11 +218,28 @@ final class InstantProductionTest {
 
         Programs.Outcome restored = fuse.product()
                 .withConfiguration(Path.of("/dev/null"))
-                .run("restore", fuse.instant(server, "--take-over", "--yes", "--trust-saved=yes", SLOW, "--set=cluster.prod.root=" + cluster.root(),
-                        "--set=repository.local.directory=" + cluster.repository("local"), "--set=keys.recovery-key=" + recoveryKey, "--set=daemon.start=never"));
+                .run(
+                        "restore",
+                        fuse.instant(
+                                server,
+                                "--take-over",
+                                "--yes",
+                                "--trust-saved=yes",
+                                SLOW,
+                                "--set=cluster.prod.root=" + cluster.root(),
+                                "--set=repository.local.directory=" + cluster.repository("local"),
+                                "--set=keys.recovery-key=" + recoveryKey,
+                                "--set=daemon.start=never"));
         assertThat(restored.exit()).as(restored.said()).isZero();
         hold(production);
-        String adopted = cluster.run("setup", "--adopt", "--yes", "--trust-saved=yes", "--data-directory=" + production.data(), "--connection=" + cluster.connection(server)).said();
+        String adopted = cluster.run(
+                        "setup",
+                        "--adopt",
+                        "--yes",
+                        "--trust-saved=yes",
+                        "--data-directory=" + production.data(),
+                        "--connection=" + cluster.connection(server))
+                .said();
         assertThat(adopted).contains("no backup can be taken until the filling has ended");
         Files.delete(recoveryKey);
 

@@ -1,28 +1,18 @@
 package io.tidemark.it.instant;
 
-import org.junit.jupiter.api.extension.ExtendWith;
-import io.tidemark.it.cluster.Fuse;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.it.cluster.TestEnvironment;
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.tidemark.it.cluster.Cluster.execute;
-import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.Damage;
-import io.tidemark.it.cluster.Repositories;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.it.cluster.Fuse;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.List;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instant recovery on the oldest and the newest PostgreSQL, from a backup that builds on thirty others. */
 @ExtendWith(TestEnvironment.Provided.class)
@@ -32,7 +22,8 @@ final class InstantVersionsTest {
     @ParameterizedTest(name = "PostgreSQL {0}")
     @ValueSource(ints = {15, Cluster.NEWEST})
     void copy_ofALongChain_withATablespace_hasAllRows(int major, TestEnvironment environment) throws Exception {
-        try (Cluster cluster = new Cluster(environment, major, List.of("local")); Fuse fuse = new Fuse(cluster)) {
+        try (Cluster cluster = new Cluster(environment, major, List.of("local"));
+                Fuse fuse = new Fuse(cluster)) {
             Path space = cluster.newDirectory("space");
             PostgresServer origin = Shop.open(cluster, session -> {
                 execute(session, "CREATE TABLESPACE far LOCATION '" + space + "'");
@@ -50,7 +41,10 @@ final class InstantVersionsTest {
             origin.stop();
             Instance copy = new Instance(cluster, fuse, cluster.serverOn("copy"));
 
-            String said = fuse.restore(copy.server(), "--no-fill", "--tablespace-map=" + space + "=" + cluster.directory().resolve("mapped"));
+            String said = fuse.restore(
+                    copy.server(),
+                    "--no-fill",
+                    "--tablespace-map=" + space + "=" + cluster.directory().resolve("mapped"));
 
             assertThat(said).contains("are restored before the server starts");
             copy.transfer(transfers + 1, transfers + 3);
@@ -58,7 +52,8 @@ final class InstantVersionsTest {
             Shop.requireTransfers(copy.server(), transfers + 3);
             copy.run("ALTER TABLE shrunk SET TABLESPACE far");
             copy.finish();
-            assertThat(copy.one("SELECT (SELECT count(*) FROM shrunk) || ' ' || (SELECT count(*) FROM rewritten)")).isEqualTo("100000 100000");
+            assertThat(copy.one("SELECT (SELECT count(*) FROM shrunk) || ' ' || (SELECT count(*) FROM rewritten)"))
+                    .isEqualTo("100000 100000");
             copy.server().stopAtOnce();
         }
     }

@@ -3,6 +3,7 @@ package io.tidemark.it.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tidemark.it.cluster.Fuse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,14 @@ final class BuildScriptsTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void fileSystem_compilesWithoutAWarning_andIsLeftOutWithoutLibfuse() throws IOException, InterruptedException {
+        shell("PKG_CONFIG_LIBDIR=/nowhere PKG_CONFIG_PATH= " + DEPLOY + "/fs/build fs && test ! -e fs");
+
+        assumeTrue(Fuse.isPossible(), "needs: libfuse3-dev");
+        shell(DEPLOY + "/fs/build fs -Wall -Wextra -Wno-unused-parameter -Werror && test -x fs");
+    }
 
     @Test
     void commit_isNamed_andMarkedIfTheTreeHasChanges() throws IOException, InterruptedException {

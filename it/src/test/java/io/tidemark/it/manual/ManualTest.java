@@ -105,9 +105,7 @@ final class ManualTest {
         switch (code.kind()) {
             case SHELL, MENTIONED -> {
                 prepare(host, code.text());
-                String command = code.text()
-                        .replace(ACCIDENT, moment)
-                        .replace("--to NAME", "--to second");
+                String command = code.text().replace(ACCIDENT, moment).replace("--to NAME", "--to second");
                 if (command.contains("LABEL")) {
                     command = command.replace("LABEL", host.oldestBackup());
                 }

@@ -3,6 +3,7 @@ package io.tidemark.it.recover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -145,7 +146,21 @@ final class FrozenEncryptedTest {
         tidemark("verify");
     }
 
-    private void tidemark(String... words) {
+    @Test
+    void claim_isListedWithItsHost_untilItIsReleased() {
+        String holds = directory + "/repository/frozen/7724351766856793479/hold";
+        assertThat(Python.run(List.of("cp", "-R", HOME + "/claim", holds)).code())
+                .isZero();
+
+        tidemark("verify");
+        assertThat(tidemark("filling", "--claims"))
+                .contains(
+                        "56a0e6d4e8bf on backup 20261228T135002Z-b66112 in local, for db1:/srv/copy since 2027-01-03");
+        tidemark("filling", "--release", "56a0e6d4e8bf");
+        assertThat(Path.of(holds)).isEmptyDirectory();
+    }
+
+    private String tidemark(String... words) {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "TIDEMARK_DAEMON__START=never",
@@ -156,5 +171,6 @@ final class FrozenEncryptedTest {
         command.addAll(List.of(words));
         Python.Outcome outcome = Python.run(command);
         assertThat(outcome.code()).as(outcome.err()).isZero();
+        return new String(outcome.bytes(), StandardCharsets.UTF_8);
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline;
 
-import io.tidemark.pipeline.filling.FillingDirectory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -23,6 +22,7 @@ import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Severity;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.sinks.ObjectName;
@@ -114,7 +114,8 @@ final class FindingsTest {
                                 PromotionFiles.Stage.REQUESTED, Instant.EPOCH, Instant.EPOCH, Lsn.INVALID));
             }
             // The record of this filling is lost, and nothing is mounted.
-            case FILLING_UNFINISHED, FILLING_STUCK -> Files.createDirectories(cluster.data.resolve(FillingDirectory.NAME + "/base"));
+            case FILLING_UNFINISHED, FILLING_STUCK ->
+                Files.createDirectories(cluster.data.resolve(FillingDirectory.NAME + "/base"));
             case PG_WAL_UNREADABLE -> ScratchDirectory.delete(status(""));
             case KEY_UNAVAILABLE -> cluster.loseKeyRing();
             case WAL_UNENCRYPTED -> cluster.withWalRangesOn(2);

@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.filling;
 
-import java.nio.file.Files;
-import java.util.OptionalLong;
-import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,9 @@ public record FillingStatus(
                 .filter(found -> found.info().command().orElse("").contains(FillingDirectory.PROGRAM))
                 .filter(found -> found.children().findAny().isEmpty())
                 .isPresent();
-        return trouble.problem() == null && hasNoFiller ? "the process that fetches them does not run: see " + filling.log() : trouble.problem();
+        return trouble.problem() == null && hasNoFiller
+                ? "the process that fetches them does not run: see " + filling.log()
+                : trouble.problem();
     }
 
     private static FillingStatus filled(FillingDirectory filling) {

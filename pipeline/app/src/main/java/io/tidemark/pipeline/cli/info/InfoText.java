@@ -286,7 +286,8 @@ final class InfoText {
 
     private static String standing(Backup backup) {
         Tombstone expiring = backup.expiring();
-        return (backup.held() ? ", held" : "") + (backup.claimed() ? ", claimed by an instant recovery" : "")
+        return (backup.held() ? ", held" : "")
+                + (backup.claimed() ? ", claimed by an instant recovery" : "")
                 + (expiring == null ? "" : ", expired: deleted after " + UtcTime.format(expiring.until()) + "");
     }
 

@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "tidemark restore --in-place --dry-run                         the plan only; the server may run",
             "tidemark restore --in-place --time \"2026-11-22 15:00:00+01\"    production, where it was",
-            "tidemark restore --in-place --instant                         open first, and restore the large files behind",
+            "tidemark restore --in-place --instant                         open before all files are there",
             "tidemark restore --to /srv/pg --time \"2026-11-22 15:00:00+01\" --action promote",
             "tidemark restore --to /srv/pg --before 'delete from shop.orders' --since '2 hours ago'",
             "tidemark restore --to /srv/pg --before 'drop table shop.orders' --start",

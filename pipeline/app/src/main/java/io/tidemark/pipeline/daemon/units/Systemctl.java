@@ -72,10 +72,6 @@ public record Systemctl(Function<List<String>, Optional<String>> program) {
                 .filter(unit -> unit.text("LoadState").equals("loaded"));
     }
 
-    public boolean has(String unit) {
-        return unit(unit, "Id").isPresent();
-    }
-
     /** Returns the installed services and the loaded instances whose names match a pattern of the shell. */
     List<String> services(String pattern) {
         return Stream.of("list-unit-files", "list-units")

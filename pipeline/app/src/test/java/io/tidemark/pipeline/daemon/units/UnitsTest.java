@@ -62,6 +62,24 @@ final class UnitsTest {
     }
 
     @Test
+    void filling_isNamedAsSystemdEscapesItsDirectory_andOrderedBeforeAServerThatItDoesNotKnow() {
+        Path data = Path.of("/.srv/pg-17/my d\u00e4ta.1");
+        String filling = "tidemark-filling@\\x2esrv-pg\\x2d17-my\\x20d\\xc3\\xa4ta.1.service";
+        assertThat(FillingUnit.commands(systemd, data, Optional.of(SERVER))).isEmpty();
+
+        unit(filling, "Before=system-postgresql.slice " + SERVER);
+        unit("postgresql@17-main.service", "Slice=system-postgresql.slice");
+        unit("our-postgres.service", "Slice=system.slice");
+        String enable = "sudo systemctl enable '" + filling + "'";
+        for (String known : List.of(SERVER, "postgresql@17-main.service")) {
+            assertThat(FillingUnit.commands(systemd, data, Optional.of(known))).containsExactly(enable);
+        }
+        assertThat(String.join("\n", FillingUnit.commands(systemd, data, Optional.of("our-postgres.service"))))
+                .contains("our-postgres.service.d", "'After=" + filling + "'", "daemon-reload")
+                .endsWith(enable);
+    }
+
+    @Test
     void localDisk_needsNoDropIn() {
         unit("/nas", "Before=umount.target local-fs.target");
 

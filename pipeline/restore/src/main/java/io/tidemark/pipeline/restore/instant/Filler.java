@@ -62,8 +62,8 @@ public final class Filler {
         this.channel = new PageChannel(directory.socket(), map.pageBytes());
         ClaimName claim = directory.record().claim();
         byte[] keys = directory.encryptedKeys();
-        this.sources =
-                new PageSources(repositories, source -> new OpenedBackup(source, claim, map, keys, means), channel, means.files());
+        this.sources = new PageSources(
+                repositories, source -> new OpenedBackup(source, claim, map, keys, means), channel, means.files());
         this.troubles = new Troubles(directory, map, means);
         this.reads = new ServerReads(map, sources, channel, troubles, why -> {
             var unused = failure.tryEmitError(why);
@@ -72,11 +72,15 @@ public final class Filler {
 
     /** Returns when all pages are here, and the real directory is in its place. Blocks. */
     public void run() throws IOException {
-        try (sources; channel) {
+        try (sources;
+                channel) {
             awaitDone(Mono.firstWithSignal(
                     sequential(this::awaitEnd).then(),
                     failure.asMono(),
-                    sources.prepare().publishOn(means.files()).doOnNext(opened -> troubles.none()).then(Mono.never()),
+                    sources.prepare()
+                            .publishOn(means.files())
+                            .doOnNext(opened -> troubles.none())
+                            .then(Mono.never()),
                     sequential(this::listen).then(),
                     sequential(this::fillAll).then(Mono.never())));
         } catch (UncheckedIOException gone) {

@@ -1,11 +1,10 @@
 package io.tidemark.pipeline.restore.instant;
 
-import reactor.core.scheduler.Scheduler;
-import static java.util.Objects.requireNonNullElse;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
@@ -26,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** The repositories that a filling reads. Pages that one of them cannot deliver are asked of the next. Thread-safe; the methods block. */
 final class PageSources implements AutoCloseable {
@@ -58,7 +58,8 @@ final class PageSources implements AutoCloseable {
     PageSources(
             List<Mono<RestoreSource>> repositories,
             Function<RestoreSource, OpenedBackup> opening,
-            PageChannel channel, Scheduler timer) {
+            PageChannel channel,
+            Scheduler timer) {
         this.channel = channel;
         this.sources = repositories.stream()
                 .map(repository -> sequential(() -> opening.apply(await(repository)))
@@ -94,7 +95,8 @@ final class PageSources implements AutoCloseable {
                 }
                 throw requireNonNull(local.getCause());
             } catch (StoreException | TidemarkException | CryptoException failure) {
-                // A repository without this backup has nothing to wait for. But if none has it, or the keys are damaged, no relation is to blame.
+                // A repository without this backup has nothing to wait for. But if none has it, or the keys are
+                // damaged, no relation is to blame.
                 if (Unreadable.isDamagedOrMissing(failure)) {
                     unusable = String.valueOf(failure.getMessage());
                 } else {
@@ -106,18 +108,20 @@ final class PageSources implements AutoCloseable {
         if (here.cardinality() == range.count()) {
             return new Filled();
         }
-        return away != null || damage == null ? new Away(requireNonNullElse(away, unusable)) : new Damaged(here.nextClearBit(range.first()), damage);
+        return away != null || damage == null
+                ? new Away(requireNonNullElse(away, unusable))
+                : new Damaged(here.nextClearBit(range.first()), damage);
     }
 
     /** Returns the damage that it has met; null if all pages were delivered. */
     private @Nullable Throwable deliver(Mono<OpenedBackup> source, PageRange range, BitSet here, Urgency urgency) {
         PageSink into = channel.sinkOf(range.file());
         Mono<Throwable> work = source.flatMap(backup -> backup.deliver(range, here, urgency, into)
-                        .then(Mono.<Throwable>empty())
-                        .onErrorResume(
-                                Unreadable::isDamagedOrMissing,
-                                damage -> backup.deliverWhatIsSound(range, here, urgency, into)
-                                        .thenReturn(damage)));
+                .then(Mono.<Throwable>empty())
+                .onErrorResume(
+                        Unreadable::isDamagedOrMissing,
+                        damage -> backup.deliverWhatIsSound(range, here, urgency, into)
+                                .thenReturn(damage)));
         if (urgency == Urgency.BACKGROUND || sources.size() == 1) {
             return awaitOptional(work).orElse(null);
         }

@@ -1,10 +1,9 @@
 package io.tidemark.pipeline.engine.operation.filling;
 
-import io.tidemark.pipeline.filling.FillingTrouble;
-import static java.util.Objects.requireNonNullElse;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.Configuration;
@@ -23,6 +22,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingRecord;
 import io.tidemark.pipeline.filling.FillingStatus;
+import io.tidemark.pipeline.filling.FillingTrouble;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.MountedDirectories;
 import io.tidemark.pipeline.host.OwnFile;
@@ -193,7 +193,8 @@ public final class FillingOperation {
                 } catch (TidemarkException failure) {
                     // The cause of an outage is saved already, and says more than this failure.
                     FillingTrouble known = filling.trouble();
-                    filling.save(new FillingTrouble(requireNonNullElse(known.problem(), failure.getMessage()), known.damaged()));
+                    filling.save(new FillingTrouble(
+                            requireNonNullElse(known.problem(), failure.getMessage()), known.damaged()));
                     throw failure;
                 }
             }

@@ -70,10 +70,12 @@ final class InstantSteps {
                     "Patroni manages this cluster, and would copy, rewind or remove the unfinished directory");
         }
         // A directory that exists may be on another disk than its parent. A cluster that is renamed cannot be.
-        boolean isEmpty = plan.request().destination().onto() == Destination.Onto.NOTHING && Files.isDirectory(plan.directory());
+        boolean isEmpty =
+                plan.request().destination().onto() == Destination.Onto.NOTHING && Files.isDirectory(plan.directory());
         Path parent = plan.directory().getParent();
         if (!mode.isDryRun()) {
-            new FileSystemProgram(instant.program()).obstacleIn(!isEmpty && parent != null && Files.isWritable(parent) ? parent : plan.directory())
+            new FileSystemProgram(instant.program())
+                    .obstacleIn(!isEmpty && parent != null && Files.isWritable(parent) ? parent : plan.directory())
                     .ifPresent(why -> {
                         throw refusal(plan.request(), "it needs FUSE, and " + why);
                     });
@@ -120,7 +122,18 @@ final class InstantSteps {
         TargetDirectory.requireNoServer(
                 plan.directory(), plan.request().destination().old());
         FileSystemProgram program = new FileSystemProgram(Path.of(FileSystemProgram.NAME));
-        return new FillingOperation(site, plan.directory(), program, record -> claims).giveWay();
+        return new FillingOperation(site, plan.directory(), program, this::claimsOf).giveWay();
+    }
+
+    /** An earlier restore may have been given other repositories than this one. */
+    private FillingClaims claimsOf(FillingRecord earlier) {
+        return new FillingClaims(
+                site,
+                site.configuration().repositories(List.of()).stream()
+                        .filter(one -> earlier.repositories().isEmpty()
+                                || earlier.repositories().contains(one.name()))
+                        .toList(),
+                claims.opening());
     }
 
     /** Mounts the files of an instant recovery, so that its server can start. */
