@@ -11,7 +11,6 @@ import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.InstantRecovery;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.ServerSetting;
-import io.tidemark.pipeline.restore.server.AutoConf;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +27,15 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
 
     /** Below this much WAL, the difference is a few seconds. */
     private static final long LEAST_WAL_BYTES = 256 << 20;
+
+    /**
+     * With {@code recovery_prefetch}, replay would fetch the pages that it is about to overwrite. The map becomes durable with the server's
+     * {@code fsync}: without that call, old pages would come back after a crash. They are always set, because a backup may lack configuration files.
+     */
+    static final List<ServerSetting> SETTINGS = List.of(
+            new ServerSetting("recovery_prefetch", "off"),
+            new ServerSetting("fsync", "on"),
+            new ServerSetting("recovery_init_sync_method", "fsync"));
 
     /** Reads the manifest once more. Returns null for an ordinary restore. */
     static @Nullable InstantPlan of(Destination destination, Draft draft, DatabaseChoice databases) {
@@ -53,27 +61,7 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
         return instant.mode() == FillingRecord.Mode.ALL ? 0 : deferredBytes;
     }
 
-    /**
-     * With {@code recovery_prefetch}, replay would fetch the pages that it is about to overwrite. The map becomes durable with the server's
-     * {@code fsync}: without that call, old pages would come back after a crash of the file system.
-     *
-     * @param configuration the configuration files; later ones override earlier ones
-     */
-    static List<ServerSetting> settings(List<String> configuration) {
-        List<ServerSetting> settings = new ArrayList<>(List.of(new ServerSetting("recovery_prefetch", "off")));
-        for (ServerSetting needed :
-                List.of(new ServerSetting("fsync", "on"), new ServerSetting("recovery_init_sync_method", "fsync"))) {
-            if (AutoConf.line(needed.name(), configuration)
-                    .map(AutoConf::value)
-                    .filter(value -> !value.equalsIgnoreCase(needed.value()))
-                    .isPresent()) {
-                settings.add(needed);
-            }
-        }
-        return settings;
-    }
-
-    List<Note> notes(long walBytes, List<ServerSetting> settings) {
+    List<Note> notes(long walBytes) {
         List<String> notes = new ArrayList<>();
         notes.add(
                 instant.mode() == FillingRecord.Mode.ALL
@@ -89,10 +77,8 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
                     + PlanText.size(walBytes) + " of WAL, and saves only the wait for " + PlanText.size(deferredBytes)
                     + " of files");
         }
-        settings.stream()
-                .filter(setting -> !setting.name().equals("recovery_prefetch"))
-                .forEach(setting -> notes.add(setting.name() + " is set to " + setting.value()
-                        + ", and must stay so until the filling has ended"));
+        notes.add(
+                "postgresql.auto.conf sets fsync, recovery_init_sync_method and recovery_prefetch: keep them until the filling has ended");
         return SERVER.of(notes);
     }
 }

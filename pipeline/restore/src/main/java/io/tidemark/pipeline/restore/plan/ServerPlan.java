@@ -147,10 +147,9 @@ final class ServerPlan {
         settings.addAll(summarizer.settings());
         notes.addAll(Note.about(summarizer.settings(), summarizer.notes()));
         if (instant != null) {
-            List<ServerSetting> needed = InstantPlan.settings(configuration);
-            settings.removeAll(needed);
-            settings.addAll(needed);
-            notes.addAll(instant.notes(draft.replayedBytes(), needed));
+            settings.removeAll(InstantPlan.SETTINGS);
+            settings.addAll(InstantPlan.SETTINGS);
+            notes.addAll(instant.notes(draft.replayedBytes()));
         }
         addTablespacesAndDatabases();
         notes.addAll(others);
