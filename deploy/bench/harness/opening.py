@@ -18,6 +18,7 @@ FIRST_WRITE, ALL_FILES = "first committed write", "all files"
 INSTANT = " --instant"
 # pgbench goes on for so many seconds after the last file is there.
 SECONDS_AFTER = 20
+LONGEST_WAIT_FOR_REPLAY = 30
 
 
 def _peak_kib(process: int) -> int:
@@ -60,20 +61,25 @@ class Opening(Stack):
         return f"{tool.restore(self.copy)}{option} " + shlex.join(["--start", "--pg-bin", self.given.postgres, "--port", str(PORT + 1)])
 
     def _without_clients(self, tool: TidemarkOnStack, option: str, rows: str) -> None:
-        """The time for all files is that of the ordinary restore's own report, or that from the first write to the end of the filling."""
+        """The time for all files is that of the ordinary restore's own report, or that of the filling's background work."""
         self._empty_copy()
         report = os.path.join(self.directory, "restore.json")
         self._step(FIRST_WRITE, tool, f"{self._restore(tool, option)} --json >{shlex.quote(report)} && {self._write()}", tool.name + option)
         if option:
-            begun = time.monotonic()
+            begun = self._start_of_filling()
             largest = self._await_filling()
-            seconds = time.monotonic() - begun
+            seconds = time.time() - begun
         else:
             with open(report, encoding="utf-8") as file:
                 seconds, largest = json.load(file)["seconds"], None
         self.results.add(dict(self.turn, scenario=ALL_FILES, participant=tool.name + option, wall=seconds, largest=largest))
         print(f"bench: {ALL_FILES} {tool.name}{option}: wall {seconds:.3f} s", flush=True)
         self._check_and_stop(tool, rows)
+
+    def _start_of_filling(self) -> float:
+        """The background work begins when recovery has ended, which writes the history file, or at the latest 30 seconds after the mount."""
+        ended, started = (os.path.getmtime(os.path.join(self.copy, name)) for name in ("pg_wal/00000002.history", "postmaster.opts"))
+        return min(ended, started + LONGEST_WAIT_FOR_REPLAY)
 
     def _await_filling(self) -> int:
         """Returns the most memory that the file system and its filler had together, in bytes."""

@@ -1,8 +1,9 @@
 package io.tidemark.packages;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import org.junit.jupiter.api.Test;
 
 /** An instant recovery of Debian's cluster goes through an update of the package, a reboot, and the death of its host. */
 final class InstantHostTest {

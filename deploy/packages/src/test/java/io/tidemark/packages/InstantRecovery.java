@@ -1,6 +1,7 @@
 package io.tidemark.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 
 /** An instant recovery of production on a test host. Its filling is slow, so that the host can reboot in the middle. */
@@ -21,8 +22,7 @@ record InstantRecovery(TestHost host, String unit, String data) {
     /** Restores in place, and types the commands that the restore prints. */
     void begin(String options) throws IOException {
         host.type("sudo systemctl stop " + unit);
-        String said = new Site(host)
-                .tidemark("restore --in-place --instant --set limits.download=512KiB " + options);
+        String said = new Site(host).tidemark("restore --in-place --instant --set limits.download=512KiB " + options);
         host.type(Instructions.printed(said, "sudo systemctl enable '?tidemark-filling@.*"));
         host.type(Instructions.handOver(said));
         requireFilling();
