@@ -66,6 +66,8 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
     /** Replays all WAL from the oldest backup that a window begins with, and so passes each moment that is kept. */
     static Optional<Target> throughAllWal(History history, Promises promises) {
         return history.backups().entrySet().stream()
+                // A hold keeps a backup, but not the WAL after it.
+                .filter(backup -> !history.holds().containsKey(backup.getKey()))
                 .filter(backup -> promises.keeps(backup.getKey())
                         && backup.getValue().leadsTo(history.ledger().head()))
                 .map(Map.Entry::getKey)
