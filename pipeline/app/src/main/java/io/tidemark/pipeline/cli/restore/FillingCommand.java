@@ -88,8 +88,7 @@ public final class FillingCommand implements Verb {
     @Nullable
     String release;
 
-    /** The file system runs this. */
-    @Option(names = "--deliver", hidden = true)
+    @Option(names = "--deliver", hidden = true, description = "Be the filler. The file system runs this.")
     boolean delivers;
 
     @Option(names = "--yes", description = "With --discard: do not ask.")
