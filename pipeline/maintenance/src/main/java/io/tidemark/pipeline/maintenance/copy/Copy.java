@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedCopy;
+import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
@@ -17,6 +18,7 @@ import io.tidemark.pipeline.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
@@ -61,6 +63,7 @@ public final class Copy {
             new HoldCopy(route, system.system()).plan();
             eachBackup(route, system, BackupCopy::plan);
         }
+        route.plan(admissions(route));
         return route.report();
     }
 
@@ -78,7 +81,26 @@ public final class Copy {
             new HoldCopy(route, system.system()).run();
             eachBackup(route, system, BackupCopy::run);
         }
+        try {
+            route.copy(admissions(route));
+        } catch (AccessRefused mayNotWriteTheIndex) {
+            // No restore needs them. If a doubt remains, info says how to end it.
+        }
         return route.report();
+    }
+
+    /** Returns the decisions which system is production. Without them, the target would be in doubt after the rollback of an upgrade. */
+    private static Flux<StoredObject> admissions(Route route) {
+        return route.missing(Systems.ADMISSIONS)
+                .filter(object -> route.share.has(object.name()))
+                .transform(inTurn(
+                        object -> route.from
+                                .objects()
+                                .verified(object.name())
+                                .thenReturn(object)
+                                .onErrorComplete(Unreadable::isAboutOneObject),
+                        1))
+                .onErrorComplete(AccessRefused.class);
     }
 
     /**

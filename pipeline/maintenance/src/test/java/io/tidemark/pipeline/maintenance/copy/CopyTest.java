@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.TimelineMark;
@@ -66,6 +67,29 @@ final class CopyTest {
 
         assertThat(copy(fixture.store, target).problems()).isEmpty();
         assertThat(target.names()).contains(mark.value());
+    }
+
+    @Test
+    void decisionWhichSystemIsProduction_isCopied_unlessItIsDamaged() {
+        for (int day = 0; day < 2; day++) {
+            Systems.admit(
+                            open(fixture.store),
+                            Fixture.SYSTEM,
+                            Fixture.CLOCK.instant().plus(Duration.ofDays(day)),
+                            "test",
+                            Schedulers.immediate())
+                    .block();
+        }
+        List<String> decisions = fixture.store.names().stream()
+                .filter(name -> name.startsWith(Systems.ADMISSIONS))
+                .toList();
+        fixture.store.plant(Systems.ADMISSIONS + "7", new byte[] {1});
+
+        assertThat(copy(fixture.store, target).problems()).isEmpty();
+        assertThat(target.names())
+                .filteredOn(name -> name.startsWith(Systems.ADMISSIONS))
+                .hasSize(2)
+                .isEqualTo(decisions);
     }
 
     @Test
