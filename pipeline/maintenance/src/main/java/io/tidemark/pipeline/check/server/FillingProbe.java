@@ -60,7 +60,7 @@ public record FillingProbe(ServerAccess access, Path dataDirectory) implements P
                                                     + " in database " + name,
                                             "t".equals(row.text(1))
                                                     ? "REINDEX INDEX builds it anew, which lets the filling end"
-                                                    : "save the rows that can be read. Then DROP or TRUNCATE lets the filling end")));
+                                                    : "repair the backup. If you cannot, save the readable rows, and see docs/recover/instant.md")));
         }
     }
 }
