@@ -51,6 +51,15 @@ def _text(x: float, y: float, words: str, style: str = "") -> str:
     return f'<text x="{x:.0f}" y="{y:.0f}" {style}>{escape(words)}</text>'
 
 
+def _head(title: str, height: int) -> list[str]:
+    return [
+        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" role="img" {FONT}>',
+        f"<title>{escape(title, quote=False)}</title>",
+        '<rect width="100%" height="100%" fill="#fff"/>',
+        _text(20, 30, title, 'font-size="16" font-weight="bold"'),
+    ]
+
+
 def svg(runs: dict[str, list[float]]) -> str:
     """`runs` has the ratios of each run by its name."""
     row = len(runs) * BAR + GAP
@@ -58,10 +67,7 @@ def svg(runs: dict[str, list[float]]) -> str:
     scale = (RIGHT - LEFT) / max(1.0, math.ceil(2 * max(max(run) for run in runs.values())) / 2)
     title = "Tidemark's time as a ratio of pgBackRest's: shorter is faster"
     parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" role="img" {FONT}>',
-        f"<title>{title}</title>",
-        '<rect width="100%" height="100%" fill="#fff"/>',
-        _text(20, 30, title, 'font-size="16" font-weight="bold"'),
+        *_head(title, height),
         f'<path d="M{LEFT + scale:.0f} {TOP - 8}V{height - 12}" stroke="#52606d" stroke-dasharray="4 3"/>',
         _text(LEFT + scale, TOP - 14, "pgBackRest = 1", 'text-anchor="middle"'),
     ]
@@ -98,12 +104,7 @@ def svg_of_rates(path: str) -> str:
         return float(bottom - transactions / rate * (bottom - top))
 
     title = "pgbench's transactions a second, from the restore command on"
-    parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{bottom + 36}" viewBox="0 0 {WIDTH} {bottom + 36}" role="img" {FONT}>',
-        f"<title>{escape(title)}</title>",
-        '<rect width="100%" height="100%" fill="#fff"/>',
-        _text(20, 30, title, 'font-size="16" font-weight="bold"'),
-    ]
+    parts = _head(title, bottom + 36)
     for mark in range(0, int(rate) + 1, _step_for(rate)):
         parts += [f'<path d="M{left} {y(mark):.0f}H{right}" stroke="#e4e7eb"/>', _text(left - 8, y(mark) + 4, str(mark), 'text-anchor="end"')]
     parts += [_text(x(mark), bottom + 20, f"{mark} s", 'text-anchor="middle"') for mark in range(0, int(seconds) + 1, _step_for(seconds))]
