@@ -84,7 +84,9 @@ public final class Copy {
         try {
             route.copy(admissions(route));
         } catch (AccessRefused mayNotWriteTheIndex) {
-            // No restore needs them. If a doubt remains, info says how to end it.
+            // No restore needs them, so this is no failure.
+            route.notCopied.add("the decision which system is production: " + to + " refuses to store " + Systems.ADMISSIONS
+                    + ". After a major upgrade, `tidemark info` may ask for it again");
         }
         return route.report();
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * @param present objects that were already there when they were put, or are sealed differently there
  * @param backups that the copy made complete in the target
  * @param holds the backups that the copy held or released in the target
- * @param notCopied backups that need no copy, with the reason
+ * @param notCopied backups that need no copy, and what else was left out without harm, each with the reason
  * @param problems objects that could not be copied because they are damaged, forged or in conflict; the first thousand
  * @param problemCount how many such objects there are
  */

@@ -21,6 +21,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.testing.FaultyStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.time.Duration;
@@ -78,7 +79,7 @@ final class CopyTest {
                             Fixture.CLOCK.instant().plus(Duration.ofDays(day)),
                             "test",
                             Schedulers.immediate())
-                    .block();
+                    .block(Duration.ofSeconds(30));
         }
         List<String> decisions = fixture.store.names().stream()
                 .filter(name -> name.startsWith(Systems.ADMISSIONS))
@@ -90,6 +91,18 @@ final class CopyTest {
                 .filteredOn(name -> name.startsWith(Systems.ADMISSIONS))
                 .hasSize(2)
                 .isEqualTo(decisions);
+    }
+
+    @Test
+    void decisionThatTheTargetRefuses_isNamed() {
+        Systems.admit(open(fixture.store), Fixture.SYSTEM, Fixture.CLOCK.instant(), "test", Schedulers.immediate())
+                .block(Duration.ofSeconds(30));
+        Fault refusal = Fault.put().named(Systems.ADMISSIONS).nth(1).fails(new AccessRefused("403", null));
+
+        CopyReport report = copy(fixture.store, FaultyStore.of(target, refusal));
+
+        assertThat(report.problems()).isEmpty();
+        assertThat(report.notCopied()).singleElement().asString().contains("which system is production", Systems.ADMISSIONS);
     }
 
     @Test
