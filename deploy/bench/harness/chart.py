@@ -10,18 +10,20 @@ from .figures import paired_ratio
 FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY, STARTED = STEPS = (
     "full backup", "incremental backup", "segments in", "restore", "replay", "restore --start")
 RATES = "rates of pgbench"
+SUMMARIZED = "Tidemark, summaries"
 
-# A row has its title, Tidemark's steps, and the steps of pgBackRest that do the same.
+# A row has its title, our participant, its steps, and the steps of pgBackRest that do the same.
 ROWS = (
-    ("Full backup", [FULL], [FULL]),
-    ("Incremental backup", [INCREMENTAL], [INCREMENTAL]),
-    ("Archiving", [ARCHIVE], [ARCHIVE]),
-    ("Restore and replay", [RESTORE, REPLAY], [RESTORE, REPLAY]),
-    ("The same with --start", [STARTED], [RESTORE, REPLAY]),
+    ("Full backup", "Tidemark", [FULL], [FULL]),
+    ("Incremental backup", "Tidemark", [INCREMENTAL], [INCREMENTAL]),
+    ("The same with summaries", SUMMARIZED, [INCREMENTAL], [INCREMENTAL]),
+    ("Archiving", "Tidemark", [ARCHIVE], [ARCHIVE]),
+    ("Restore and replay", "Tidemark", [RESTORE, REPLAY], [RESTORE, REPLAY]),
+    ("The same with --start", "Tidemark", [STARTED], [RESTORE, REPLAY]),
 )
 COLOURS = ("#14476e", "#4f9bc9", "#d9922e", "#77808a")
 FONT = 'font-family="sans-serif" font-size="13" fill="#1f2933"'
-WIDTH, LEFT, RIGHT, TOP, BAR, GAP = 720, 180, 660, 100, 17, 14
+WIDTH, LEFT, RIGHT, TOP, BAR, GAP = 720, 200, 660, 100, 17, 14
 
 
 def _seconds(lines: list[dict[str, Any]], participant: str, steps: list[str]) -> dict[int, float]:
@@ -41,7 +43,7 @@ def _lines(path: str) -> list[dict[str, Any]]:
 def ratios(path: str) -> list[float]:
     """Returns the ratio for each of ROWS from a file of results. Raises ValueError if it lacks one."""
     lines = _lines(path)
-    found = [paired_ratio(_seconds(lines, "Tidemark", ours), _seconds(lines, "pgBackRest", theirs)) for _, ours, theirs in ROWS]
+    found = [paired_ratio(_seconds(lines, name, ours), _seconds(lines, "pgBackRest", theirs)) for _, name, ours, theirs in ROWS]
     if None in found:
         raise ValueError("it has no whole round of both tools")
     return found
@@ -71,7 +73,7 @@ def svg(runs: dict[str, list[float]]) -> str:
         f'<path d="M{LEFT + scale:.0f} {TOP - 8}V{height - 12}" stroke="#52606d" stroke-dasharray="4 3"/>',
         _text(LEFT + scale, TOP - 14, "pgBackRest = 1", 'text-anchor="middle"'),
     ]
-    for index, (name, _, _) in enumerate(ROWS):
+    for index, (name, *_) in enumerate(ROWS):
         parts.append(_text(20, TOP + index * row + (row - GAP) / 2 + 4, name))
     legend = 20
     for place, (name, run) in enumerate(runs.items()):

@@ -211,19 +211,19 @@ class Charts(unittest.TestCase):
     def ratios(self, **seconds):
         with tempfile.NamedTemporaryFile("w") as file:
             print(json.dumps({"machine": {}}), file=file)
-            for tool, times in seconds.items():
+            for tool, times in {**seconds, chart.SUMMARIZED: [9, 1]}.items():
                 for step, wall in zip(chart.STEPS, times):
                     print(json.dumps({"kind": "timed", "round": 0, "participant": tool, "scenario": step, "wall": wall}), file=file, flush=True)
             return chart.ratios(file.name)
 
     def test_restore_and_replay_count_together(self):
-        self.assertEqual(self.ratios(Tidemark=[1, 4, 3, 5, 1, 2], pgBackRest=[2, 2, 3, 2, 6]), [0.5, 2, 1, 0.75, 0.25])
+        self.assertEqual(self.ratios(Tidemark=[1, 4, 3, 5, 1, 2], pgBackRest=[2, 2, 3, 2, 6]), [0.5, 2, 0.5, 1, 0.75, 0.25])
 
     def test_an_interrupted_round_gives_no_figure(self):
         self.assertRaises(ValueError, self.ratios, Tidemark=[1] * 6, pgBackRest=[1] * 4)
 
     def test_a_name_stays_text(self):
-        texts = list(ElementTree.fromstring(chart.svg({"<1 GB & far": [0.5, 2, 1, 0.75, 0.25]})).itertext())
+        texts = list(ElementTree.fromstring(chart.svg({"<1 GB & far": [0.5, 2, 0.5, 1, 0.75, 0.25]})).itertext())
         self.assertIn("<1 GB & far", texts)
         self.assertIn("0.75", texts)
 

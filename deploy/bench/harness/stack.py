@@ -14,17 +14,18 @@ from typing import Any
 from .chart import ARCHIVE, FULL, INCREMENTAL, REPLAY, RESTORE, STARTED, STEPS
 from .figures import alternated
 from .keyserver import KeyServer
-from .measure import TICK, RunFailed
+from .measure import TICK, RunFailed, tree_cpu
 from .report import Results, table
 from .scenarios import change_rows
 from .server import BULK, PORT, READINGS, USER, Server, command
-from .stack_tools import PgBackRestOnStack, TidemarkOnStack, WarmTidemark
+from .stack_tools import PgBackRestOnStack, SummarizedTidemark, TidemarkOnStack, WarmTidemark
 
 Participant = TidemarkOnStack | PgBackRestOnStack
 
 # Reading the large tables sets hint bits. That adds WAL after the last commit, as a nightly vacuum does.
 HINT_BITS = "SELECT count(filler) FROM pgbench_accounts; SELECT count(r) FROM reading r"
 ROWS = "SELECT (SELECT count(*) FROM pgbench_history), (SELECT max(id) FROM reading)"
+DETAILS = "details of the incremental backup"
 ALONE = "PostgreSQL with all segments in pg_wal"
 
 
@@ -75,7 +76,8 @@ class Stack:
 
     def _round(self, tool: Participant) -> None:
         self._back_up(tool)
-        self._recover(tool, self._archive(tool))
+        if not self.given.backups_only and not isinstance(tool, SummarizedTidemark):
+            self._recover(tool, self._archive(tool))
 
     def _hints_after_backlog(self) -> bool:
         return True
@@ -135,10 +137,24 @@ class Stack:
         self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
         self.server.archived()
         self._step(FULL, tool, tool.backup())
+        summarizer, position = self._summarizer_cpu(), self._wal_bytes()
         change_rows(self.server, 100, in_ranges=True)
         self.server.sql("CHECKPOINT")
         self.server.archived()
         self._step(INCREMENTAL, tool, tool.backup_again())
+        facts = tool.facts_of_incremental()
+        if isinstance(tool, SummarizedTidemark):
+            facts |= {"summarizer_cpu": self._summarizer_cpu() - summarizer, "summarized_mib": (self._wal_bytes() - position) >> 20}
+        if facts:
+            self.results.add(dict(self.turn, scenario=DETAILS, participant=tool.name, **facts))
+            self.results.show(f"{tool.name}, {INCREMENTAL}: " + ", ".join(f"{name} {value:g}" for name, value in facts.items()))
+
+    def _summarizer_cpu(self) -> float:
+        seconds: float = tree_cpu(int(self.server.sql("SELECT summarizer_pid FROM pg_get_wal_summarizer_state()")))
+        return seconds
+
+    def _wal_bytes(self) -> int:
+        return int(self.server.sql("SELECT pg_current_wal_lsn() - '0/0'"))
 
     def _archive(self, tool: Participant) -> str:
         """Returns the rows that a recovery must find."""

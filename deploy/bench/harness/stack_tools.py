@@ -7,17 +7,21 @@ import signal
 from typing import Any
 
 from .keyserver import KeyServer
-from .measure import descendants
+from .measure import RunFailed, descendants
 from .server import USER
 from .tools import PgBackRestBucket, TidemarkBucket
 
+CHANGES = "TIDEMARK_BACKUP__CHANGES"
+RETENTION_DAYS = 14
+
 
 class TidemarkOnStack(TidemarkBucket):
-    """Its own key is at the key server too. The first archive_command starts a daemon, which is stopped before each step but the backups."""
+    """It has the keys and the retention rule that `setup` writes. The first archive_command starts a daemon, which is stopped before each step but the backups."""
 
     def __init__(self, keys: KeyServer, *others: Any) -> None:
         super().__init__(*others)
         self.keys = keys
+        self.report = os.path.join(self.home, "backup.json")
         self.environment.pop("TIDEMARK_DAEMON__START", None)
         self.environment["TIDEMARK_KEYS__MEMORY"] = self.home
 
@@ -25,22 +29,28 @@ class TidemarkOnStack(TidemarkBucket):
         trust = [f'      trust: "{self.keys.certificates.authority}"'] if self.relay and self.relay.endpoint.startswith("https") else []
         return [*super()._place(), *trust]
 
+    def _rules(self) -> list[str]:
+        return [f"    retention: {{ window: {RETENTION_DAYS}d }}"]
+
     def _keys(self) -> list[str]:
-        files = self.keys.certificates
-        return [
-            "  provider:",
-            "    kms:",
-            "      kmip:",
-            f'        hosts: [ "127.0.0.1:{self.keys.port}" ]',
-            f'        certificate: "{files.certificate}"',
-            f'        key: "{files.key}"',
-            f'        trust: "{files.authority}"',
-            "  recipients:",
-            "    - { provider: kms, key: tidemark }",
-        ]
+        recovery = os.path.join(self.home, "recovery.key")
+        if not os.path.exists(recovery):
+            self._run(["keys", "recovery-key", "--out", recovery])
+        return [*super()._keys(), f'    - {{ recovery: "{recovery}.pub" }}']
 
     def _init_options(self) -> list[str]:
-        return ["--create-keys"]
+        return []
+
+    def backup_again(self) -> str:
+        return f"{self.backup()} --json >{shlex.quote(self.report)}"
+
+    def facts_of_incremental(self) -> dict[str, float]:
+        """Returns the number of requests, and the time that the backup's own report names."""
+        with open(self.report, encoding="utf-8") as file:
+            report = json.load(file)
+        if report["changes"] != self.environment.get(CHANGES, "compare"):
+            raise RunFailed(f"{self.name} has not used the summaries: {report['changesWhy']}")
+        return {"requests": sum(one["requests"] for store in report["requests"].values() for one in store.values()), "took": report["seconds"]}
 
     def archive_command(self) -> str:
         """All participants share the server, so the daemon that it starts gets this participant's settings here."""
@@ -62,6 +72,14 @@ class TidemarkOnStack(TidemarkBucket):
 
     def close(self) -> None:
         TidemarkOnStack.cool_down(self)
+
+
+class SummarizedTidemark(TidemarkOnStack):
+    """It has `backup.changes: summaries`. That changes only its backups, so it takes part in nothing else."""
+
+    def __init__(self, keys: KeyServer, *others: Any) -> None:
+        super().__init__(keys, *others)
+        self.environment[CHANGES] = "summaries"
 
 
 class WarmTidemark(TidemarkOnStack):
@@ -99,6 +117,7 @@ class PgBackRestOnStack(PgBackRestBucket):
 
     def _place(self) -> dict[str, str]:
         place: dict[str, str] = super()._place()
+        place |= {"expire-auto": "y", "repo1-retention-full-type": "time", "repo1-retention-full": str(RETENTION_DAYS)}
         if self.relay and self.relay.endpoint.startswith("https"):
             place["repo1-storage-ca-file"] = self.keys.certificates.authority
         return place
@@ -114,6 +133,9 @@ class PgBackRestOnStack(PgBackRestBucket):
     def restore(self, target: str) -> str:
         restore: str = self._of_stanza(f"--pg1-path={target}", f"--recovery-option=restore_command={self.restore_command()}", "restore")
         return restore
+
+    def facts_of_incremental(self) -> dict[str, float]:
+        return {}
 
     def cool_down(self) -> None:
         """Nothing stays between its commands."""

@@ -112,7 +112,7 @@ class Tidemark(Tool):
         lines = ["cluster:", "  bench:", f'    data-directory: "{self.data}"']
         lines += [f'    root: "{root}"'] if root else []
         lines += [f'    connection: "host={sockets} port={PORT} user={USER} dbname=postgres"'] if sockets else []
-        lines += ["repository:", *self._place()]
+        lines += [*self._rules(), "repository:", *self._place()]
         lines += ["keys:", f'  memory: "{self.home}"', *self._keys()]
         lines += [f"compression: {{ level: {self.level} }}", "backup:", "  checkpoint: fast"]
         lines += [f"  format: {self.backup_format}"] if self.backup_format > 1 else []  # older builds do not know the setting
@@ -123,14 +123,17 @@ class Tidemark(Tool):
     def _place(self):
         return [f'  local: {{ directory: "{self.repository}" }}']
 
+    def _rules(self) -> list[str]:
+        return []
+
     def _keys(self) -> list[str]:
         return ["  provider:", f'    box: {{ file: "{self.home}/box.key" }}', "  recipients:", "    - { provider: box }"]
 
     def _init_options(self) -> list[str]:
-        return []
+        return ["--without-recovery-key"]
 
     def _make_repository(self):
-        said = self._run(["--config", self.configuration, "init", "--without-recovery-key", *self._init_options()])
+        said = self._run(["--config", self.configuration, "init", *self._init_options()])
         root = re.search(r"\broot: ([0-9a-f]{32})\b", said)
         if not root:
             raise SystemExit(f"bench: tidemark init printed no root: line, but\n{said}")
