@@ -54,79 +54,31 @@ record Layout(
 
     /** Returns the same layout with {@code backup.changes: summaries}. */
     Layout withSummaries() {
-        return new Layout(
-                wal,
-                tablespace,
-                linkedConfiguration,
-                repositories,
-                bucket,
-                daemon,
-                processors,
-                encrypted,
-                true,
-                major,
-                sftp);
+        return with(wal, repositories, true, major, sftp);
     }
 
     /** Returns the same layout on another version, unless it needs pg_tde. */
     Layout beginningWith(int version) {
-        return new Layout(
-                wal,
-                tablespace,
-                linkedConfiguration,
-                repositories,
-                bucket,
-                daemon,
-                processors,
-                encrypted,
-                summaries,
-                encrypted ? major : version,
-                sftp);
+        return with(wal, repositories, summaries, encrypted ? major : version, sftp);
     }
 
     /** Returns the same layout with the first repository on an SFTP server. */
     Layout overSftp() {
-        return new Layout(
-                wal,
-                tablespace,
-                linkedConfiguration,
-                repositories,
-                bucket,
-                daemon,
-                processors,
-                encrypted,
-                summaries,
-                major,
-                true);
+        return with(wal, repositories, summaries, major, true);
     }
 
     /** Returns the same layout with a second repository in a bucket, and with a {@link #keyServer} if it has pg_tde. */
     Layout withServers() {
-        return new Layout(
-                wal,
-                tablespace,
-                true,
-                hasSecondRepository() ? repositories : List.of("first", "second"),
-                true,
-                daemon,
-                processors,
-                encrypted);
+        return new Layout(wal, tablespace, true, hasSecondRepository() ? repositories : List.of("first", "second"), true, daemon, processors, encrypted);
     }
 
     /** Returns the same layout without a mount point in the data directory, and without an optional repository. */
     Layout forRestoresInPlace() {
-        return new Layout(
-                wal == Wal.MOUNTED ? Wal.PLAIN : wal,
-                tablespace,
-                linkedConfiguration,
-                hasSecondRepository() ? List.of("first", "second") : repositories,
-                bucket,
-                daemon,
-                processors,
-                encrypted,
-                summaries,
-                major,
-                sftp);
+        return with(wal == Wal.MOUNTED ? Wal.PLAIN : wal, hasSecondRepository() ? List.of("first", "second") : repositories, summaries, major, sftp);
+    }
+
+    private Layout with(Wal place, List<String> names, boolean usesSummaries, int version, boolean usesSftp) {
+        return new Layout(place, tablespace, linkedConfiguration, names, bucket, daemon, processors, encrypted, usesSummaries, version, usesSftp);
     }
 
     /** Where {@code pg_wal} is. */

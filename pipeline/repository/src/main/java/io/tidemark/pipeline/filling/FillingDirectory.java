@@ -21,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -194,6 +195,11 @@ public record FillingDirectory(Path dataDirectory) {
                 return OptionalLong.empty();
             }
         }
+    }
+
+    /** Returns the file system that has this number. In another container, the number may be that of any process. */
+    public static Optional<ProcessHandle> fileSystem(long process) {
+        return ProcessHandle.of(process).filter(found -> found.info().command().orElse("").contains(PROGRAM));
     }
 
     interface Content {

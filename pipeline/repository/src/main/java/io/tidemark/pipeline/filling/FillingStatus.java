@@ -81,8 +81,7 @@ public record FillingStatus(
 
     /** A filler that cannot even start leaves no word of its own. */
     private static @Nullable String problem(FillingDirectory filling, FillingTrouble trouble, long process) {
-        boolean hasNoFiller = ProcessHandle.of(process)
-                .filter(found -> found.info().command().orElse("").contains(FillingDirectory.PROGRAM))
+        boolean hasNoFiller = FillingDirectory.fileSystem(process)
                 .filter(found -> found.children().findAny().isEmpty())
                 .isPresent();
         return trouble.problem() == null && hasNoFiller

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.filling.FillingDirectory;
+
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static java.util.Objects.requireNonNullElse;
 
@@ -111,7 +113,7 @@ public final class FillingCommand implements Verb {
     }
 
     static FileSystemProgram program(CommandContext context) {
-        return new FileSystemProgram(context.installation().libraries().resolve(FileSystemProgram.NAME));
+        return new FileSystemProgram(context.installation().libraries().resolve(FillingDirectory.PROGRAM));
     }
 
     @Override

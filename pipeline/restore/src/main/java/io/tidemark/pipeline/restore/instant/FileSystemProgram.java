@@ -30,8 +30,6 @@ import reactor.core.scheduler.Scheduler;
 
 /** Runs {@code tidemark-fs}, the file system through which the server of an instant recovery reads. The methods block. */
 public record FileSystemProgram(Path program) {
-    public static final String NAME = FillingDirectory.PROGRAM;
-
     private static final Path DEVICE = Path.of("/dev/fuse");
     private static final String HELPER = "fusermount3";
     private static final int CANNOT_RESERVE = 3;
@@ -41,7 +39,7 @@ public record FileSystemProgram(Path program) {
     public Optional<String> obstacle() {
         if (!Files.isExecutable(program)) {
             return Optional.of(
-                    "this installation was built without " + NAME + ", which needs the headers of libfuse 3");
+                    "this installation was built without " + FillingDirectory.PROGRAM + ", which needs the headers of libfuse 3");
         }
         if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
             return Optional.of(Files.exists(DEVICE) ? "this user may not open " + DEVICE : "there is no " + DEVICE);
@@ -138,14 +136,11 @@ public record FileSystemProgram(Path program) {
             if (process.isEmpty()) {
                 break;
             }
-            // In another container, the number may be that of any process.
-            ProcessHandle.of(process.getAsLong())
-                    .filter(found -> found.info().command().orElse("").contains(NAME))
-                    .ifPresent(ProcessHandle::destroy);
+            FillingDirectory.fileSystem(process.getAsLong()).ifPresent(ProcessHandle::destroy);
             if (tenths == 600) {
                 throw new Busy(
                         "the filling of '" + filling.dataDirectory() + "' does not end",
-                        "stop its server, and then process " + process.getAsLong() + ", " + NAME);
+                        "stop its server, and then process " + process.getAsLong() + ", " + FillingDirectory.PROGRAM);
             }
             awaitDone(Mono.delay(Duration.ofMillis(100), timer));
         }
@@ -192,7 +187,7 @@ public record FileSystemProgram(Path program) {
     private static String messages(InputStream output) throws IOException {
         return new String(output.readNBytes(MOST_OUTPUT_BYTES), StandardCharsets.UTF_8)
                 .lines()
-                .map(line -> line.replaceFirst("^\\S+ " + NAME + ": ", ""))
+                .map(line -> line.replaceFirst("^\\S+ " + FillingDirectory.PROGRAM + ": ", ""))
                 .collect(Collectors.joining("; "));
     }
 }

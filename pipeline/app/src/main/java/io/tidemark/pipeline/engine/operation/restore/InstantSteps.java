@@ -121,7 +121,7 @@ final class InstantSteps {
         }
         TargetDirectory.requireNoServer(
                 plan.directory(), plan.request().destination().old());
-        FileSystemProgram program = new FileSystemProgram(Path.of(FileSystemProgram.NAME));
+        FileSystemProgram program = new FileSystemProgram(Path.of(FillingDirectory.PROGRAM));
         return new FillingOperation(site, plan.directory(), program, this::claimsOf).giveWay();
     }
 
