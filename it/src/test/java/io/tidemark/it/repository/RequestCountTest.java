@@ -45,9 +45,36 @@ final class RequestCountTest implements Stores {
             LIST .*/wal/.*/
             GET .*/wal/.*, GET .*/wal/.*
             PUT .*/manifest
+            """;
+
+    private static final String UPKEEP = """
             PUT .*/intent/done, LIST keys/, LIST spare/, LIST. | GET .*/manifest
             PUT spare/.*, GET .*/wal/.*, GET .*/backup/.*
             DELETE spare/.*, GET .*/wal/.*
+            """;
+
+    /** The same with a retention rule, but without the requests for WAL. The list of damage is read after the catalogs, because reading them may find some. */
+    private static final String EXPIRY = """
+            PUT .*/intent/done, LIST keys/, LIST spare/, LIST. | GET .*/manifest
+            LIST .*/expired/, LIST .*/hold/, LIST .*/tombstone/
+            GET .*/manifest, GET .*/manifest, GET .*/manifest, LIST .*/rival/
+            LIST .*/tde.*
+            LIST index/system/
+            LIST .*/damage/
+            LIST index/log/.*, LIST index/log/.*
+            HEAD .*/manifest, GET .*/manifest
+            GET .*/manifest .*, LIST .*/pack/, LIST .*/pack/, LIST .*/pack/ | HEAD .*/tde/.*
+            HEAD .*/manifest, GET .*/manifest
+            GET .*/manifest .*, LIST .*/pack/ | HEAD .*/tde/.*
+            LIST .*/tombstone/.+, LIST .*/tombstone/.+
+            LIST .*/verified/, LIST .*/damage/
+            LIST .*/hold/, LIST .*/tombstone/
+            LIST .*/backup/
+            LIST .*/expired/
+            PUT .*/expired/.*
+            LIST .*/expired/
+            LIST rehearsal/
+            LIST index/reserve/
             """;
 
     private final Cluster cluster;
@@ -80,14 +107,8 @@ final class RequestCountTest implements Stores {
     @Test
     void incrementalBackup_makesAtMostFortyRequests_andExistsAfterTwelveRoundTrips() throws SQLException {
         String parent = Cluster.label(cluster.backup(server));
-        try (Connection session = server.connect()) {
-            Cluster.execute(session, "CREATE TABLE changes_the_catalog (id int) USING heap");
-        }
-        ROUNDS.lines()
-                .map(line -> ENCRYPTED ? line : line.replaceFirst(" [|].*", ""))
-                .forEach(line -> store.expect(List.of(line.split(", | [|] "))));
 
-        List<String> requests = requests("backup", "--checkpoint=fast");
+        List<String> requests = incrementalBackup(ROUNDS + UPKEEP);
 
         assertThat(requests)
                 .filteredOn(one -> one.matches("GET .*/pack/.*") && one.split("/", -1)[2].compareTo(parent) <= 0)
@@ -96,6 +117,31 @@ final class RequestCountTest implements Stores {
         assertThat(requests).hasSizeLessThanOrEqualTo(40);
         assertThat(store.stillExpected()).isEmpty();
         assertThat(store.late()).isEmpty();
+    }
+
+    @Test
+    void expiryAfterABackup_asksForIndependentObjectsTogether() throws SQLException {
+        cluster.backup(server);
+        // The number of segments and their sizes change from run to run.
+        store.pass(".*/wal/(0{7}1/.*)?");
+
+        List<String> requests = incrementalBackup(
+                ROUNDS.replaceAll("(?m)^.*/wal/.*\\n", "") + EXPIRY, "--set=cluster.prod.retention.window=14d");
+
+        assertThat(requests).hasSizeLessThanOrEqualTo(100);
+        assertThat(store.stillExpected()).isEmpty();
+        assertThat(store.late()).isEmpty();
+    }
+
+    private List<String> incrementalBackup(String rounds, String... options) throws SQLException {
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "CREATE TABLE changes_the_catalog (id int) USING heap");
+        }
+        rounds.lines()
+                .map(line -> ENCRYPTED ? line : line.replaceFirst(" [|].*", ""))
+                .forEach(line -> store.expect(List.of(line.split(", | [|] "))));
+        return requests(Stream.concat(Stream.of("backup", "--checkpoint=fast"), Stream.of(options))
+                .toArray(String[]::new));
     }
 
     @Test

@@ -28,6 +28,7 @@ final class RoundTrips extends ForwardingStore {
     private final Deque<List<String>> rounds = new ArrayDeque<>();
     private final List<String> requests = new ArrayList<>();
     private final List<String> late = new ArrayList<>();
+    private String passed = "";
     private CompletableFuture<Void> answers = new CompletableFuture<>();
 
     RoundTrips(ObjectStore store) {
@@ -37,6 +38,11 @@ final class RoundTrips extends ForwardingStore {
     /** Adds a round. Each pattern must match a request of its own, such as {@code GET tidemark.json}. Other requests may come too. */
     synchronized void expect(List<String> patterns) {
         rounds.add(new ArrayList<>(patterns));
+    }
+
+    /** Answers these requests at once, and only counts them. */
+    synchronized void pass(String pattern) {
+        passed = pattern;
     }
 
     synchronized List<String> requests() {
@@ -55,10 +61,13 @@ final class RoundTrips extends ForwardingStore {
     private Mono<Void> trip(String request) {
         return Mono.fromFuture(() -> arrive(request), /* suppressCancel= */ true)
                 .publishOn(Schedulers.parallel())
-                .timeout(
-                        PATIENCE,
-                        Mono.error(() -> new AssertionError(
-                                "after " + requests() + ", these did not come: " + stillExpected())));
+                .timeout(PATIENCE, Mono.error(() -> new AssertionError(stall())));
+    }
+
+    /** The command prints only the beginning of a long message. */
+    private synchronized String stall() {
+        return "these did not come: " + rounds.peek() + ", after "
+                + requests.subList(Math.max(0, requests.size() - 20), requests.size());
     }
 
     private synchronized CompletableFuture<Void> arrive(String request) {
@@ -67,6 +76,9 @@ final class RoundTrips extends ForwardingStore {
             return CompletableFuture.completedFuture(null);
         }
         requests.add(request);
+        if (request.matches(passed)) {
+            return CompletableFuture.completedFuture(null);
+        }
         List<String> expected = rounds.peek();
         if (expected == null) {
             late.add(request);

@@ -364,7 +364,7 @@ public final class BackupOperation {
             Repository repository = one.repository();
             if (sound && (expire.isSet(repository.name()) || one.hasExpiredByLabel())) {
                 try {
-                    awaitDone(readBack);
+                    one.prepareExpiry(site, readBack);
                     expiry.add(new Expired(repository.name(), expire.run(one, null, RunMode.APPLY), null));
                 } catch (RuntimeException why) {
                     expiry.add(new Expired(repository.name(), null, why));

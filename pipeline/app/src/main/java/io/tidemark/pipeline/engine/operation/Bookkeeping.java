@@ -2,8 +2,10 @@ package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Together.together;
 
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.OneListing;
@@ -91,7 +93,13 @@ final class Bookkeeping {
 
     /** An expiry asks each segment that the index does not know, so it loses no time by waiting for the index. */
     void prepareExpiry(Site site) {
-        updateIndex(site, this::info, PATIENCE_OF_EXPIRY);
+        awaitDone(updateIndex(site, this::info, PATIENCE_OF_EXPIRY));
+    }
+
+    /** @param reading runs meanwhile. The expiry knows of the damage that it finds */
+    void prepareExpiry(Site site, Mono<?> reading) {
+        awaitDone(together(reading, updateIndex(site, this::info, PATIENCE_OF_EXPIRY)));
+        info().systems().forEach(Inventory::forgetDamage);
     }
 
     /** Renews the spare of the keyset. That needs no listing of this class, so it may run beside the other methods. */
@@ -117,7 +125,7 @@ final class Bookkeeping {
     /** Updates the index unless an expiry has done that, and fills the reserve. */
     void finish(Site site) {
         if (!isChanged) {
-            updateIndex(site, this::overview, INDEX_PATIENCE);
+            awaitDone(updateIndex(site, this::overview, INDEX_PATIENCE));
         }
         new Reserve(forUpkeep()).fill(site.random(), site.clock().instant());
     }
@@ -128,11 +136,11 @@ final class Bookkeeping {
     }
 
     /** Adds new backups, WAL and captures to the index. If that fails or takes too long, the next run does it. */
-    private void updateIndex(Site site, Callable<RootInfo> listing, Duration patience) {
-        awaitDone(sequential(listing)
+    private Mono<Integer> updateIndex(Site site, Callable<RootInfo> listing, Duration patience) {
+        return sequential(listing)
                 .flatMap(listed ->
                         sequential(() -> index(listed, site.clock().instant())).timeout(patience, site.cpu()))
-                .onErrorComplete());
+                .onErrorComplete();
     }
 
     private int index(RootInfo listed, Instant now) {

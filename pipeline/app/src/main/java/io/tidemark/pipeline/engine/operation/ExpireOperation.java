@@ -81,6 +81,9 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
     }
 
     private ExpiryReport withUpkeep(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
+        if (!mode.isDryRun()) {
+            books.prepareExpiry(site);
+        }
         ExpiryReport report = run(books, named, mode);
         if (!mode.isDryRun()) {
             awaitDone(books.renewSpare(site, cluster));
@@ -89,12 +92,9 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
         return report;
     }
 
-    /** Does the same in a repository that is open. */
+    /** Does the same in a repository that is open, after {@link Bookkeeping#prepareExpiry}. */
     ExpiryReport run(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
         Repository repository = books.repository();
-        if (!mode.isDryRun()) {
-            books.prepareExpiry(site);
-        }
         ExpiryReport report = new Expiry(
                         repository,
                         DataDirectorySystem.inUse(site, cluster),

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Together.together;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
@@ -19,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** A complete backup, with its system and the header of its manifest. */
 record CompleteBackup(Inventory system, Backup backup, Header header) {
@@ -51,13 +54,17 @@ record CompleteBackup(Inventory system, Backup backup, Header header) {
 
     /** Returns why this backup cannot replace another one. Pages that are damaged in it may be intact in the other one. */
     Optional<String> fault(Repository repository) {
-        long badBlocks = await(repository.objects().facts(ObjectNames.manifest(system.system(), label())))
-                .whole("badBlocks")
-                .orElse(0);
-        return badBlocks > 0
-                ? Optional.of("has " + badBlocks + " damaged blocks")
-                : new BackupClosure(repository, system, backup)
-                        .missing().stream().findFirst().map(missing -> "lacks " + missing);
+        Mono<String> damaged = repository
+                .objects()
+                .facts(ObjectNames.manifest(system.system(), label()))
+                .map(facts -> facts.whole("badBlocks").orElse(0))
+                .filter(badBlocks -> badBlocks > 0)
+                .map(badBlocks -> "has " + badBlocks + " damaged blocks");
+        Mono<String> lacking = sequential(() -> new BackupClosure(repository, system, backup).missing())
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> "lacks " + missing.get(0));
+        // Both are awaited, because a reader that is cancelled could still be using the inventory.
+        return awaitList(together(List.of(damaged, lacking))).stream().findFirst();
     }
 
     Outcome is(Fate fate, List<String> reasons, @Nullable Instant until) {

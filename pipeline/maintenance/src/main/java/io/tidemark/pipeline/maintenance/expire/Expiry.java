@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 
 /**
  * Carries an {@link ExpiryPlan} out in one repository. A backup that is not kept is only marked at first. It is deleted by the first
@@ -37,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class Expiry {
     /** One part of the reserve has room for the records about so many backups. */
     private static final int FEW = 8;
+
+    private static final int AT_ONCE = 8;
 
     private static final String RACE = "another expiry is removing a backup that this one counts on";
 
@@ -104,8 +109,7 @@ public final class Expiry {
         }
         Map<BackupLabel, Tombstone> marks = mark(plan, most);
         // Each run puts its marks before it looks for those of others. So of two runs, at least one sees the other.
-        boolean isAlone = isDryRun()
-                || plan.reliedOn().stream().allMatch(one -> removal(one).state().phase() == RemovalMarks.Phase.KEPT);
+        boolean isAlone = isDryRun() || areUnmarked(plan.reliedOn());
         marks.forEach((label, tombstone) -> {
             CompleteBackup backup = plan.backup(label);
             if (!isAlone && backup.backup().isKept()) {
@@ -150,6 +154,16 @@ public final class Expiry {
                 plan.problems(),
                 deletion.refused().named(),
                 deletion.refused().count());
+    }
+
+    private boolean areUnmarked(List<CompleteBackup> backups) {
+        return await(Flux.fromIterable(backups)
+                .transform(sideBySide(
+                        one -> RemovalMarks.of(
+                                repository.objects(), one.system().system(), one.label()),
+                        AT_ONCE,
+                        1))
+                .all(removal -> removal.phase() == RemovalMarks.Phase.KEPT));
     }
 
     /** Whether an earlier run has decided the removal of the named backup. It may have been killed before it deleted everything. */

@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Together.alongside;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * What a retention policy needs to know about the history of a cluster.
@@ -48,9 +53,12 @@ record KnownTimelines(
         Map<SystemIdentifier, SystemModels> models = new HashMap<>();
         for (Inventory system : info.systems()) {
             RecoveryReader reader = new RecoveryReader(system);
-            List<KnownTimeline> own = reader.knownTimelines();
+            // Only the models change the reader, or read a part of the inventory that is not read yet.
+            Mono<SystemModels> modelled = sequential(
+                            () -> models(system, reader).orElse(null))
+                    .doOnNext(found -> models.put(system.system(), found));
+            List<KnownTimeline> own = await(alongside(modelled, sequential(reader::knownTimelines)));
             all.addAll(own);
-            models(system, reader).ifPresent(found -> models.put(system.system(), found));
             if (!production.is(system.system()) || own.isEmpty()) {
                 continue;
             }

@@ -1,9 +1,10 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
-import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Together.alongside;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.Repository;
@@ -120,11 +121,13 @@ final class Sweep {
         if (deletion.mode().isDryRun()) {
             return;
         }
-        awaitDone(new VerifiedTimes(repository.objects(), system.system())
+        Flux<Void> outdated = new VerifiedTimes(repository.objects(), system.system())
                 .outdated()
                 .transform(inTurn(repository.store()::delete, 1))
-                .onErrorComplete(AccessRefused.class));
-        List<ProofName.OfDamage> names = awaitList(new DamageRecords(repository.objects(), system.system()).names());
+                .onErrorComplete(AccessRefused.class);
+        List<ProofName.OfDamage> names = await(alongside(
+                outdated.then(),
+                new DamageRecords(repository.objects(), system.system()).names().collectList()));
         // A record that another process has written since the inventory was read must stay.
         if (!names.isEmpty()
                 && new Inventory(repository, system.system()).damage().isEmpty()) {

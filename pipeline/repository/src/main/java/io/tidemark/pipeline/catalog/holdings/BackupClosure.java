@@ -3,7 +3,8 @@ package io.tidemark.pipeline.catalog.holdings;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Together.together;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -28,7 +29,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -110,21 +110,22 @@ public final class BackupClosure {
      */
     public List<String> missing() {
         List<ManifestLine> head = awaitList(head());
-        List<String> missing = wrongPacks(head);
-        for (ManifestLine line : head) {
-            if (line instanceof ManifestLine.Capture capture) {
-                ObjectName name = ObjectNames.capture(system.system(), capture.node(), capture.capture());
-                if (!has(name)) {
-                    missing.add(name.value());
-                }
-            }
-        }
         Header header = backup.header();
         // A backup of a stopped directory contains its WAL among its files.
-        if (header != null && header.origin() != BackupOrigin.STOPPED) {
-            missing.addAll(missingWal(header));
-        }
-        return missing;
+        Mono<List<String>> wal = header == null || header.origin() == BackupOrigin.STOPPED
+                ? Mono.empty()
+                : sequential(() -> missingWal(header));
+        return awaitList(
+                together(List.of(wrongPacks(head), missingCaptures(head), wal)).flatMapIterable(texts -> texts));
+    }
+
+    private Mono<List<String>> missingCaptures(List<ManifestLine> head) {
+        return Flux.fromIterable(head)
+                .ofType(ManifestLine.Capture.class)
+                .map(capture -> ObjectNames.capture(system.system(), capture.node(), capture.capture()))
+                .filterWhen(name -> has(name).map(isThere -> !isThere))
+                .map(ObjectName::value)
+                .collectList();
     }
 
     /** Reads the lines before the files and stops there. */
@@ -134,22 +135,21 @@ public final class BackupClosure {
     }
 
     /** Packs that another store lacks are no damage: they have not been copied yet. */
-    private List<String> wrongPacks(List<ManifestLine> head) {
+    private Mono<List<String>> wrongPacks(List<ManifestLine> head) {
         List<ManifestLine.Pack> packs = head.stream()
                 .filter(ManifestLine.Pack.class::isInstance)
                 .map(ManifestLine.Pack.class::cast)
                 .toList();
-        return await(
-                        looked.equals(repository.store())
-                                ? PackListing.faults(repository.objects(), system.system(), packs)
-                                : PackListing.lacking(looked::list, system.system(), packs))
-                .stream()
+        Mono<List<PackListing.Fault>> faults = looked.equals(repository.store())
+                ? PackListing.faults(repository.objects(), system.system(), packs)
+                : PackListing.lacking(looked::list, system.system(), packs);
+        return faults.flatMapIterable(all -> all)
                 .map(fault -> fault.name()
                         + (fault.found() == null
                                 ? ""
                                 : " (" + fault.found() + " bytes, not "
                                         + fault.pack().objectLength() + ")"))
-                .collect(Collectors.toCollection(ArrayList::new));
+                .collectList();
     }
 
     private List<String> missingWal(Header header) {
@@ -179,13 +179,12 @@ public final class BackupClosure {
         return system.timelines().stream()
                 .map(Timeline::timeline)
                 .filter(timeline -> timeline.compareTo(segment.timeline()) > 0)
-                .anyMatch(timeline -> has(ObjectNames.segment(system.system(), segment.withTimeline(timeline))));
+                .anyMatch(timeline -> await(has(ObjectNames.segment(system.system(), segment.withTimeline(timeline)))));
     }
 
-    private boolean has(ObjectName name) {
-        return awaitOptional(looked.stat(name)
-                        .switchIfEmpty(
-                                looked.list(ObjectNames.againPrefix(name)).next()))
-                .isPresent();
+    private Mono<Boolean> has(ObjectName name) {
+        return looked.stat(name)
+                .switchIfEmpty(looked.list(ObjectNames.againPrefix(name)).next())
+                .hasElement();
     }
 }

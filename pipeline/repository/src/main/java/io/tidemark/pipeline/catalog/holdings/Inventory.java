@@ -124,9 +124,8 @@ public final class Inventory {
                                 .add(name, object, others)))));
         for (Inventory inventory : systems.values()) {
             inventory.wal.get().countStreamed(new StreamedSegments(objects, inventory.system), inventory::segmentSize);
-            inventory.expiredWal();
-            inventory.marks();
-            inventory.manifests();
+            awaitDone(together(
+                    sequential(inventory::expiredWal), sequential(inventory::marks), sequential(inventory::manifests)));
             inventory.damage();
         }
         return List.copyOf(systems.values());
@@ -382,6 +381,11 @@ public final class Inventory {
     /** Returns the damage that the repository remembers, as far as it matters. */
     public KnownDamage damage() {
         return damage.get();
+    }
+
+    /** Makes {@link #damage()} ask the store again, because a reader may have found more since the listing. */
+    public void forgetDamage() {
+        damage.value = null;
     }
 
     private KnownDamage readDamage() {

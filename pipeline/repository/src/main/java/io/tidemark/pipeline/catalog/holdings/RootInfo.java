@@ -42,8 +42,11 @@ public record RootInfo(String cluster, String repository, int generation, List<I
     private static RootInfo of(Repository repository, Function<Inventory, BackupHeads> readHeads) {
         List<Inventory> systems = Inventory.all(repository);
         for (Inventory inventory : systems) {
-            // These two share no part of the inventory that is still to be read.
-            awaitDone(together(sequential(() -> readHeads.apply(inventory)), sequential(inventory::timelines)));
+            // These share no part of the inventory that is still to be read.
+            awaitDone(together(
+                    sequential(() -> readHeads.apply(inventory)),
+                    sequential(inventory::timelines),
+                    sequential(inventory::rivals)));
             inventory.backups();
             inventory.rivalWal();
         }

@@ -196,12 +196,12 @@ final class StoredWal {
     }
 
     static Optional<WalSegmentSize> readSegmentSize(SealedObjects objects, SystemIdentifier system) {
-        return awaitOptional(objects.names(ObjectNames.walPrefix(system))
-                .filter(name -> ObjectNames.archivedSegment(name) != null)
+        return awaitOptional(objects.list(ObjectNames.walPrefix(system))
+                .filter(object -> ObjectNames.archivedSegment(object.name()) != null)
                 // Try several segments, because the first may be foreign or damaged.
                 .take(3)
                 .transform(inTurn(
-                        name -> objects.facts(name)
+                        object -> objects.facts(object)
                                 .map(facts -> facts.whole("segmentSize").orElse(0))
                                 .onErrorComplete(TidemarkException.class),
                         1))

@@ -274,6 +274,11 @@ public final class SealedObjects {
         return read(name, reading::facts);
     }
 
+    /** Does the same for an object that a listing has shown, which spares the request for its length. */
+    public Mono<Facts> facts(StoredObject listed) {
+        return read(listed.name(), found -> found.equals(listed.name()) ? reading.facts(listed) : reading.facts(found));
+    }
+
     /**
      * Reads an object, and its second object if that fails.
      *
