@@ -57,6 +57,9 @@ final class SummarizedBackupTest {
     private static final long RELATION = 20_000;
     private static final String TABLE = "base/5/" + RELATION;
     private static final int PAGES = 512;
+    /** The later chunks of such a file are asked for after its first one was compared, so unchanged ones are joined. */
+    private static final int MANY_PAGES = 4000;
+
     private static final int FIRST_CHUNK = 128;
     private static final long NO_LIMIT = MadeSummary.NO_LIMIT;
 
@@ -124,16 +127,18 @@ final class SummarizedBackupTest {
             assertThat(shelf.file(next.header().label(), TABLE).seen())
                     .as("it differs from the file on disk")
                     .isNull();
-            PageList digests = requireNonNull(EncryptedCluster.layout(
-                            shelf,
-                            next.header().label(),
-                            shelf.file(next.header().label(), TABLE))
-                    .pages());
-            for (int page = 0; page < PAGES; page++) {
-                assertThat(digests.get(page))
-                        .isEqualTo(shelf.pageDigests()
-                                .entry(format.digests(), ByteBuffer.wrap(expected, page * PAGE, PAGE)));
-            }
+            assertDigestsOf(expected, next);
+        }
+    }
+
+    private void assertDigestsOf(byte[] expected, BackupResult backup) {
+        BackupLabel label = backup.header().label();
+        PageList digests = requireNonNull(
+                EncryptedCluster.layout(shelf, label, shelf.file(label, TABLE)).pages());
+        for (int page = 0; page < expected.length / PAGE; page++) {
+            assertThat(digests.get(page))
+                    .isEqualTo(shelf.pageDigests()
+                            .entry(bench.settings.format().digests(), ByteBuffer.wrap(expected, page * PAGE, PAGE)));
         }
     }
 
@@ -147,6 +152,23 @@ final class SummarizedBackupTest {
 
         byte[] expected = withPages(before, TABLE, page -> page < FIRST_CHUNK || page >= Math.min(limit, PAGES));
         assertThat(Arrays.mismatch(content(run(), TABLE), expected)).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {MANY_PAGES - 10, MANY_PAGES, MANY_PAGES + 300})
+    void longRowsOfUnchangedChunks_endAtNamedPages_andAtTheParentsEnd(int pagesNow) throws IOException {
+        bench.cluster.relation(TABLE, 0, MANY_PAGES);
+        byte[] before = content(run(), TABLE);
+        bench.cluster.relation(TABLE, 0, pagesNow);
+        summarize(new MadeSummary().main(RELATION, NO_LIMIT, 2559, 2816));
+
+        BackupResult next = run();
+
+        byte[] expected = withPages(
+                before, TABLE, page -> page < FIRST_CHUNK || page == 2559 || page == 2816 || page >= MANY_PAGES);
+        assertThat(Arrays.mismatch(content(next, TABLE), expected)).isEqualTo(-1);
+        assertThat(summaries(next).skippedBytes()).isGreaterThanOrEqualTo((MANY_PAGES - 400L) * PAGE);
+        assertDigestsOf(expected, next);
     }
 
     @Test
@@ -233,14 +255,16 @@ final class SummarizedBackupTest {
         EncryptedCluster encrypted = EncryptedCluster.lay(bench, TdeSet.bundled("basic"));
         served.keys = new TdeDirectory(bench.cluster.root(), Schedulers.boundedElastic());
         String file = "base/5/" + EncryptedCluster.SEQUENCE;
-        bench.cluster.relation(file, 0, PAGES);
+        bench.cluster.relation(file, 0, MANY_PAGES);
         byte[] pages = Files.readAllBytes(bench.cluster.path(file));
         byte[] plain = pages.clone();
         Arrays.fill(pages, 200 * PAGE, 210 * PAGE, (byte) 0);
+        Arrays.fill(pages, 3000 * PAGE, 3100 * PAGE, (byte) 0);
         try (InternalKey internal = encrypted.key(EncryptedCluster.SEQUENCE);
                 RelationCipher cipher = new RelationCipher(internal)) {
-            IntStream.range(0, PAGES)
+            IntStream.range(0, MANY_PAGES)
                     .filter(page -> page < 200 || page >= 210)
+                    .filter(page -> page < 3000 || page >= 3100)
                     .forEach(page -> cipher.encrypt(
                             ForkNumber.MAIN,
                             page,

@@ -6,8 +6,10 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.online.LiveReading.Part;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.parent.PagePatch;
 import io.tidemark.pipeline.backup.piece.ChunkEnd;
 import io.tidemark.pipeline.backup.piece.Evidence;
+import io.tidemark.pipeline.backup.piece.FileProgress;
 import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.piece.Piece.Chunk;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
@@ -197,7 +199,7 @@ public final class FilePieces implements ServerPieces {
     }
 
     private LiveReading open() throws IOException {
-        return new LiveReading(walk(this::leftOut), server.shape(), reading.torn(), run.slots(), this::untouched);
+        return new LiveReading(walk(this::leftOut), server.shape(), reading.torn(), run.slots(), new Unchanged());
     }
 
     /** Adds up the sizes of all files beside the reading, so that the progress can be shown in percent. */
@@ -224,11 +226,19 @@ public final class FilePieces implements ServerPieces {
         }
     }
 
-    private EarlierPages.@Nullable Untouched untouched(SourceFile file) {
-        ManifestLine.Seen seen = file.stat().seen(0);
-        return seen == null
-                ? null
-                : run.earlier().untouched(node, file.path(), file.stat().size(), seen);
+    private final class Unchanged implements LiveReading.Earlier {
+        @Override
+        public EarlierPages.@Nullable Untouched untouched(SourceFile file) {
+            ManifestLine.Seen seen = file.stat().seen(0);
+            return seen == null
+                    ? null
+                    : run.earlier().untouched(node, file.path(), file.stat().size(), seen);
+        }
+
+        @Override
+        public @Nullable PagePatch unchanged(FileProgress file, long position, int length) {
+            return summaries.unchanged(file, position, length);
+        }
     }
 
     private LiveWalk walk(Consumer<String> warnings) throws IOException {

@@ -61,6 +61,8 @@ public final class LiveReading implements AutoCloseable {
 
     private static final int BATCH_BYTES = 512 << 10;
 
+    private static final int JOINED_CHUNKS = 128;
+
     private final LiveWalk walk;
     private final ClusterShape shape;
     private final TornPages torn;
@@ -75,11 +77,16 @@ public final class LiveReading implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** Knows the files that have not changed since an earlier backup. */
+    /** Knows the files and chunks that have not changed since an earlier backup. */
     @FunctionalInterface
     public interface Earlier {
         /** Returns what the earlier backup has; null if the file must be read. */
         EarlierPages.@Nullable Untouched untouched(SourceFile file);
+
+        /** Returns what it has of a chunk of a changed file; null if a page may have to be read. Does not wait. */
+        default @Nullable PagePatch unchanged(FileProgress file, long position, int length) {
+            return null;
+        }
     }
 
     /**
@@ -101,7 +108,7 @@ public final class LiveReading implements AutoCloseable {
 
     /** Something to read. Any thread may read it, once. */
     public sealed interface Part {
-        /** An entry without content, or an unchanged file: there is nothing to read. */
+        /** An entry without content, an unchanged file, or unchanged chunks: there is nothing to read. */
         record Known(Piece piece) implements Part {}
 
         /** A small file that is not open yet. */
@@ -121,7 +128,7 @@ public final class LiveReading implements AutoCloseable {
         }
         OpenFile file = current;
         if (file != null) {
-            return Optional.of(stretch(file));
+            return Optional.of(unchanged(file).orElseGet(() -> stretch(file)));
         }
         List<Part> batch = new ArrayList<>();
         long bytes = 0;
@@ -194,15 +201,39 @@ public final class LiveReading implements AutoCloseable {
         return FileProgress.of(file, shape.blockSize(), shape.relationSegmentBlocks(), shape.pages(), torn);
     }
 
+    /** Joins the next chunks of which nothing has to be read, because handing each one from thread to thread would take most of the time. */
+    private Optional<Part> unchanged(OpenFile file) throws IOException {
+        long start = position;
+        List<PagePatch> patches = new ArrayList<>();
+        while (position < file.size() && patches.size() < JOINED_CHUNKS) {
+            int length = Chunk.nextLength(file.size() - position, shape.blockSize());
+            PagePatch patch = earlier.unchanged(file.progress, position, length);
+            if (patch == null) {
+                break;
+            }
+            patches.add(patch);
+            position += length;
+        }
+        if (patches.isEmpty()) {
+            return Optional.empty();
+        }
+        Part.Stretch all = stretch(file, start);
+        return Optional.of(new Part.Known(done(ChunkSlot.forSmall(0), all).only(PagePatch.joined(patches))));
+    }
+
     private Part stretch(OpenFile file) {
         long start = position;
-        long left = file.size() - start;
-        int length = Chunk.nextLength(left, shape.blockSize());
-        position += length;
-        if (length == left) {
+        position += Chunk.nextLength(file.size() - start, shape.blockSize());
+        return stretch(file, start);
+    }
+
+    /** Returns the bytes from a start to the present position. */
+    private Part.Stretch stretch(OpenFile file, long start) {
+        boolean isLast = position == file.size();
+        if (isLast) {
             current = null;
         }
-        return new Part.Stretch(file, start, length, length == left ? ChunkEnd.OF_FILE : ChunkEnd.NOT_YET);
+        return new Part.Stretch(file, start, (int) (position - start), isLast ? ChunkEnd.OF_FILE : ChunkEnd.NOT_YET);
     }
 
     /** Reads a part. May be called by any thread. */

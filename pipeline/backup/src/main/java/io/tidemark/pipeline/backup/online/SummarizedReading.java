@@ -4,6 +4,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.backup.parent.KnownFile;
 import io.tidemark.pipeline.backup.parent.PagePatch;
 import io.tidemark.pipeline.backup.piece.FileProgress;
 import io.tidemark.pipeline.backup.request.BackupEvent;
@@ -27,6 +28,7 @@ import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -168,32 +170,56 @@ public final class SummarizedReading {
      * the chunks of a file in their order. The first chunk is always read: it shows how the file is encrypted now.
      */
     Mono<PagePatch> patch(FileProgress file, long position, int length) {
-        ChangedBlocks named = changed;
+        BitSet named = named(file, position, length);
+        return named == null
+                ? Mono.empty()
+                : file.firstJudged()
+                        .then(file.earlier(run.earlier()::file))
+                        .mapNotNull(known -> patch(file, known, position, length, named))
+                        .doOnNext(patch -> countSkipped(patch, length));
+    }
+
+    /** Does the same at once, but only for a chunk of which no page has to be read. Null also while the file's first chunk is on its way. */
+    @Nullable
+    PagePatch unchanged(FileProgress file, long position, int length) {
+        BitSet named = named(file, position, length);
+        PagePatch patch = named == null || !named.isEmpty() ? null : patch(file, file.known(), position, length, named);
+        if (patch == null || patch.plan().changed() > 0) {
+            return null;
+        }
+        countSkipped(patch, length);
+        return patch;
+    }
+
+    /** Returns the pages of a chunk that the summaries name; null if they cannot speak for it. */
+    private @Nullable BitSet named(FileProgress file, long position, int length) {
+        ChangedBlocks blocks = changed;
         RelationSegment relation = file.file().relation();
         int pageBytes = run.earlier().pageBytes();
-        if (named == null
+        if (blocks == null
                 || relation == null
                 || relation.fork() != ForkNumber.MAIN
                 || position == 0
-                || length < pageBytes) {
-            return Mono.empty();
+                || length < pageBytes
+                || run.earlier().soundState(file.file().path()) == null) {
+            return null;
         }
-        FileState stored = run.earlier().soundState(file.file().path());
-        if (stored == null) {
-            return Mono.empty();
-        }
-        long firstPage = position / pageBytes;
-        int pages = length / pageBytes;
-        return file.firstJudged()
-                .then(file.earlier(run.earlier()::file))
+        return blocks.among(relation.locator(), file.block(position / pageBytes), length / pageBytes);
+    }
 
-                // A page list has one kind of digests, so a file is read whole once after a change of the format.
-                .filter(known -> file.isCertainly(stored)
-                        && known.kind() == parts.settings().format().digests())
-                .mapNotNull(known ->
-                        known.patch(firstPage, pages, named.among(relation.locator(), file.block(firstPage), pages)))
-                .doOnNext(
-                        patch -> skipped.addAndGet((long) (pages - patch.plan().changed()) * pageBytes));
+    private @Nullable PagePatch patch(FileProgress file, KnownFile known, long position, int length, BitSet named) {
+        FileState stored = run.earlier().soundState(file.file().path());
+        int pageBytes = run.earlier().pageBytes();
+        // A page list has one kind of digests, so a file is read whole once after a change of the format.
+        return stored != null
+                        && file.isCertainly(stored)
+                        && known.kind() == parts.settings().format().digests()
+                ? known.patch(position / pageBytes, length / pageBytes, named)
+                : null;
+    }
+
+    private void countSkipped(PagePatch patch, int length) {
+        skipped.addAndGet(length - (long) patch.plan().changed() * run.earlier().pageBytes());
     }
 
     /** Returns how the backup has read, with what became of the summaries if they were asked for. Called after the last file. */

@@ -27,16 +27,39 @@ public final class PagePatch {
         changed().forEach(run -> read.set(run.first(), run.first() + run.count()));
     }
 
+    /** Returns one patch for neighbouring chunks of which no page is read. */
+    public static PagePatch joined(List<PagePatch> unchanged) {
+        List<PagePlan.Run> runs = new ArrayList<>();
+        long[] digests =
+                new long[unchanged.stream().mapToInt(one -> one.digests.length).sum()];
+        BitSet bare = new BitSet();
+        int first = 0;
+        for (PagePatch one : unchanged) {
+            if (one.plan.changed() > 0) {
+                throw new IllegalArgumentException("a chunk with changed pages cannot be joined");
+            }
+            runs.addAll(one.plan.runs());
+            System.arraycopy(one.digests, 0, digests, first, one.digests.length);
+            for (int page = one.bare.nextSetBit(0); page >= 0; page = one.bare.nextSetBit(page + 1)) {
+                bare.set(first + page);
+            }
+            first += one.digests.length;
+        }
+        return new PagePatch(new PagePlan(runs, 0), digests, bare);
+    }
+
     public PagePlan plan() {
         return plan;
     }
 
     /** Returns the pages that are read and stored. */
     public List<PagePlan.Changed> changed() {
-        return plan.runs().stream()
-                .filter(PagePlan.Changed.class::isInstance)
-                .map(PagePlan.Changed.class::cast)
-                .toList();
+        return plan.changed() == 0
+                ? List.of()
+                : plan.runs().stream()
+                        .filter(PagePlan.Changed.class::isInstance)
+                        .map(PagePlan.Changed.class::cast)
+                        .toList();
     }
 
     /** Returns the digests of all pages, given a way to compute that of a page which was read. */

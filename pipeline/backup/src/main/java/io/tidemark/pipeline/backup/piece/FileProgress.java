@@ -150,6 +150,11 @@ public final class FileProgress {
         known = found;
     }
 
+    /** Returns the same; {@link KnownFile#NONE} until the first chunk has been compared. */
+    public KnownFile known() {
+        return known;
+    }
+
     /** Returns where the earlier backup stored the file's layout, if that is the same as now; otherwise null. */
     @Nullable
     public ChunkReference unchanged(Layout now) {

@@ -36,7 +36,7 @@ public sealed interface Piece {
      * A chunk of a file. {@code ChunkWork} adds what was found and how it is to be stored.
      *
      * @param firstPage number of its first page in the file
-     * @param length how many bytes were read into the slot
+     * @param length how many bytes were read into the slot. If a patch names no page, the slot is not used, and this may be the length of many chunks
      * @param end whether this is the file's last chunk
      * @param encryption how the bytes were encrypted when they were read
      * @param findings empty before the work

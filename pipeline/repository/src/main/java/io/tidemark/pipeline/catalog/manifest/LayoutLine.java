@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,11 +76,12 @@ public final class LayoutLine {
         return usual == null ? readAnySpelling(line, length) : usual;
     }
 
-    /** Returns the layout of a file that is stored in its order, as small files are; null for all other lines. */
+    /** Returns null unless the line has a page list, and is spelled as {@link #write} does it. */
     private static @Nullable Layout readUsual(byte[] line, int length) {
         try {
             LineCursor in = new LineCursor(line, length);
             List<LayoutChunk> chunks = usualChunks(in);
+            List<PageRun> map = usualRows(in, ",\"map\":", 4, LayoutLine::run);
             PageDigests.Kind kind = in.skips(",\"gmac\":")
                     ? PageDigests.Kind.GMAC
                     : in.skips(",\"pages\":") ? PageDigests.Kind.HMAC : null;
@@ -87,8 +89,9 @@ public final class LayoutLine {
                 return null;
             }
             PageList pages = PageList.ofBase64(kind, in.textAfter(""));
+            List<PageSpan> zeros = usualRows(in, ",\"zeros\":", 2, LayoutLine::span);
             in.end();
-            return new Layout(chunks, List.of(), pages, List.of());
+            return new Layout(chunks, map, pages, zeros);
         } catch (IllegalArgumentException | ArithmeticException unusualOrWrong) {
             return null;
         }
@@ -108,6 +111,27 @@ public final class LayoutLine {
         } while (in.skips(","));
         in.skip("]");
         return chunks;
+    }
+
+    private static <T> List<T> usualRows(LineCursor in, String field, int width, Function<long[], T> make) {
+        List<T> rows = new ArrayList<>();
+        if (!in.skips(field)) {
+            return rows;
+        }
+        long[] row = new long[width];
+        in.skip("[");
+        do {
+            bound(rows.size());
+            for (int i = 0; i < width; i++) {
+                in.skip(i == 0 ? "[" : ",");
+                row[i] = Math.addExact(
+                        row[i], in.skips("-") ? -in.numberAfter("", 1, Long.MAX_VALUE) : in.numberAfter(""));
+            }
+            in.skip("]");
+            rows.add(make.apply(row));
+        } while (in.skips(","));
+        in.skip("]");
+        return rows;
     }
 
     static Layout readAnySpelling(byte[] line, int length) {
@@ -167,10 +191,10 @@ public final class LayoutLine {
             String name = in.nextName();
             switch (name) {
                 case "chunks" -> chunks = once(name, chunks, chunks(in));
-                case "map" -> map = once(name, map, map(in));
+                case "map" -> map = once(name, map, rows(in, 4, LayoutLine::run));
                 case "pages" -> pages = once(name, pages, PageList.ofBase64(PageDigests.Kind.HMAC, in.nextString()));
                 case "gmac" -> pages = once("pages", pages, PageList.ofBase64(PageDigests.Kind.GMAC, in.nextString()));
-                case "zeros" -> zeros = once(name, zeros, zeros(in));
+                case "zeros" -> zeros = once(name, zeros, rows(in, 2, LayoutLine::span));
                 default -> throw new IllegalArgumentException("unknown field '" + name + "'");
             }
         }
@@ -207,30 +231,25 @@ public final class LayoutLine {
         return chunks;
     }
 
-    private static List<PageRun> map(JsonReader in) throws IOException {
-        List<PageRun> map = new ArrayList<>();
-        long[] row = new long[4];
+    private static <T> List<T> rows(JsonReader in, int width, Function<long[], T> make) throws IOException {
+        List<T> rows = new ArrayList<>();
+        long[] row = new long[width];
         in.beginArray();
         while (in.hasNext()) {
-            bound(map.size());
+            bound(rows.size());
             next(in, row);
-            map.add(new PageRun(row[0], row[1], Math.toIntExact(row[2]), row[3]));
+            rows.add(make.apply(row));
         }
         in.endArray();
-        return map;
+        return rows;
     }
 
-    private static List<PageSpan> zeros(JsonReader in) throws IOException {
-        List<PageSpan> zeros = new ArrayList<>();
-        long[] row = new long[2];
-        in.beginArray();
-        while (in.hasNext()) {
-            bound(zeros.size());
-            next(in, row);
-            zeros.add(new PageSpan(row[0], row[1]));
-        }
-        in.endArray();
-        return zeros;
+    private static PageRun run(long[] row) {
+        return new PageRun(row[0], row[1], Math.toIntExact(row[2]), row[3]);
+    }
+
+    private static PageSpan span(long[] row) {
+        return new PageSpan(row[0], row[1]);
     }
 
     private static void next(JsonReader in, long[] row) throws IOException {

@@ -97,6 +97,23 @@ final class UsualSpellingTest {
     }
 
     @Test
+    void layoutLineWithAMapAndZeros_isReadAsByTheGeneralReader() {
+        for (int round = 0; round < ROUNDS; round++) {
+            Layout layout = new Layout(
+                    List.of(new LayoutChunk.Stored(chunk()), new LayoutChunk.Zeros(8192)),
+                    List.of(new PageRun(0, 3, 1, 0), new PageRun(3, 1, 0, random.nextInt(20)), new PageRun(4, 1, 1, 0)),
+                    PageList.of(PageDigests.Kind.GMAC, random.longs(5).toArray()),
+                    List.of(new PageSpan(0, 2), new PageSpan(4, 1)).subList(0, random.nextInt(3)));
+            byte[] line = withoutNewline(LayoutLine.write(layout));
+            assertThat(LayoutLine.read(line)).isEqualTo(layout);
+            byte[] changed = changed(line);
+            assertThat(outcome(() -> LayoutLine.read(changed)))
+                    .as(text(changed))
+                    .isEqualTo(outcome(() -> LayoutLine.readAnySpelling(changed, changed.length)));
+        }
+    }
+
+    @Test
     void packIndexLine_isReadAsByTheGeneralReader() {
         List<PackIndexLine.Part> parts = List.of(
                 new PackIndexLine.Part.Pages(128),
