@@ -99,6 +99,8 @@ if [ -n "$mostly_native" ]; then
     options="$options -XX:Tier4BackEdgeThreshold=400000"
     scale=0.0002
 fi
+# An incremental backup runs much code only a few hundred times. The first compiler is faster if it copies fewer methods into their callers.
+[ "$verb" != backup ] && [ "$verb" != scheduled-backup ] || options="$options -XX:C1MaxInlineSize=10 -XX:C1MaxInlineLevel=3"
 for caller in sun.security.provider.SHA2::implCompress sun.security.provider.DigestBase::implCompressMultiBlock \
     com.sun.crypto.provider.GHASH::update com.sun.crypto.provider.CounterMode::crypt \
     com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt com.sun.crypto.provider.AESCrypt::encryptBlock \

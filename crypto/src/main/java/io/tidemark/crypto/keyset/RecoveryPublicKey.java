@@ -4,13 +4,20 @@ import io.tidemark.crypto.MalformedKey;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The public half of a recovery key: 32 bytes for X25519. Not secret. */
 public final class RecoveryPublicKey {
     static final int RAW_BYTES = 32;
     private static final int ID_BYTES = 8;
+
+    /** The text that {@link #toPem} and OpenSSL write. Each backup reads it, and would otherwise wait until BouncyCastle is loaded. */
+    private static final Pattern USUAL_PEM = Pattern.compile(
+            "-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VuAyEA([A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=)\n-----END PUBLIC KEY-----\n");
 
     private final byte[] raw;
 
@@ -31,7 +38,8 @@ public final class RecoveryPublicKey {
      * @throws MalformedKey if the text has no such key, or if it is not for X25519
      */
     public static RecoveryPublicKey parsePem(String pem) {
-        return RecoveryPem.readPublic(pem);
+        Matcher usual = USUAL_PEM.matcher(pem);
+        return usual.matches() ? ofRaw(Base64.getDecoder().decode(usual.group(1))) : RecoveryPem.readPublic(pem);
     }
 
     /** Returns the key as a PEM text, which {@link #parsePem} can read. */
