@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param tablespaceBytes the size of the files in tablespaces, which are restored first
  */
 record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceBytes) {
-    /** A mounted replay takes about twice as long, and a byte of WAL costs about ten times as much as a restored byte. */
-    private static final int RESTORED_BYTES_FOR_A_BYTE_OF_WAL = 10;
+    /** The mount slows the replay of a byte by as much as an ordinary restore needs for three bytes. deploy/bench/README.md has the figures. */
+    private static final int RESTORED_BYTES_FOR_A_BYTE_OF_WAL = 3;
 
     /** Below this much WAL, the difference is a few seconds. */
     private static final long LEAST_WAL_BYTES = 256 << 20;
