@@ -69,16 +69,40 @@ record Layout(
 
     /** Returns the same layout with a second repository in a bucket, and with a {@link #keyServer} if it has pg_tde. */
     Layout withServers() {
-        return new Layout(wal, tablespace, true, hasSecondRepository() ? repositories : List.of("first", "second"), true, daemon, processors, encrypted);
+        return new Layout(
+                wal,
+                tablespace,
+                true,
+                hasSecondRepository() ? repositories : List.of("first", "second"),
+                true,
+                daemon,
+                processors,
+                encrypted);
     }
 
     /** Returns the same layout without a mount point in the data directory, and without an optional repository. */
     Layout forRestoresInPlace() {
-        return with(wal == Wal.MOUNTED ? Wal.PLAIN : wal, hasSecondRepository() ? List.of("first", "second") : repositories, summaries, major, sftp);
+        return with(
+                wal == Wal.MOUNTED ? Wal.PLAIN : wal,
+                hasSecondRepository() ? List.of("first", "second") : repositories,
+                summaries,
+                major,
+                sftp);
     }
 
     private Layout with(Wal place, List<String> names, boolean usesSummaries, int version, boolean usesSftp) {
-        return new Layout(place, tablespace, linkedConfiguration, names, bucket, daemon, processors, encrypted, usesSummaries, version, usesSftp);
+        return new Layout(
+                place,
+                tablespace,
+                linkedConfiguration,
+                names,
+                bucket,
+                daemon,
+                processors,
+                encrypted,
+                usesSummaries,
+                version,
+                usesSftp);
     }
 
     /** Where {@code pg_wal} is. */

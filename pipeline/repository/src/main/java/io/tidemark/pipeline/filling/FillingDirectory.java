@@ -199,7 +199,8 @@ public record FillingDirectory(Path dataDirectory) {
 
     /** Returns the file system that has this number. In another container, the number may be that of any process. */
     public static Optional<ProcessHandle> fileSystem(long process) {
-        return ProcessHandle.of(process).filter(found -> found.info().command().orElse("").contains(PROGRAM));
+        return ProcessHandle.of(process)
+                .filter(found -> found.info().command().orElse("").contains(PROGRAM));
     }
 
     interface Content {

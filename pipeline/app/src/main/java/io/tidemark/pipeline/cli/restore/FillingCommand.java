@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.filling.FillingDirectory;
-
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static java.util.Objects.requireNonNullElse;
 
@@ -20,6 +18,7 @@ import io.tidemark.pipeline.engine.operation.filling.FillingClaims;
 import io.tidemark.pipeline.engine.operation.filling.FillingOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingRecord;
 import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.hint.Message;

@@ -85,8 +85,8 @@ public final class Copy {
             route.copy(admissions(route));
         } catch (AccessRefused mayNotWriteTheIndex) {
             // No restore needs them, so this is no failure.
-            route.notCopied.add("the decision which system is production: " + to + " refuses to store " + Systems.ADMISSIONS
-                    + ". After a major upgrade, `tidemark info` may ask for it again");
+            route.notCopied.add("the decision which system is production: " + to + " refuses to store "
+                    + Systems.ADMISSIONS + ". After a major upgrade, `tidemark info` may ask for it again");
         }
         return route.report();
     }

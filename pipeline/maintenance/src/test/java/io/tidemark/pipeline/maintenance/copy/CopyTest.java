@@ -17,11 +17,11 @@ import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
-import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.testing.FaultyStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.time.Duration;
@@ -102,7 +102,10 @@ final class CopyTest {
         CopyReport report = copy(fixture.store, FaultyStore.of(target, refusal));
 
         assertThat(report.problems()).isEmpty();
-        assertThat(report.notCopied()).singleElement().asString().contains("which system is production", Systems.ADMISSIONS);
+        assertThat(report.notCopied())
+                .singleElement()
+                .asString()
+                .contains("which system is production", Systems.ADMISSIONS);
     }
 
     @Test

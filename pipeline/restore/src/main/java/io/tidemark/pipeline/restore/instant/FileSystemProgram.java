@@ -38,8 +38,8 @@ public record FileSystemProgram(Path program) {
     /** Returns why this user cannot mount, as far as that shows without trying it. */
     public Optional<String> obstacle() {
         if (!Files.isExecutable(program)) {
-            return Optional.of(
-                    "this installation was built without " + FillingDirectory.PROGRAM + ", which needs the headers of libfuse 3");
+            return Optional.of("this installation was built without " + FillingDirectory.PROGRAM
+                    + ", which needs the headers of libfuse 3");
         }
         if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
             return Optional.of(Files.exists(DEVICE) ? "this user may not open " + DEVICE : "there is no " + DEVICE);
