@@ -39,7 +39,9 @@ final class ManPageTest {
             assertThat(page).as(name).contains("\n" + ManPage.name(command) + " - ", "\\fB" + name + "\\fR");
             for (OptionSpec option : command.options()) {
                 for (String spelling : option.names()) {
-                    assertThat(page).as(name).contains("\\fB" + spelling + "\\fR");
+                    assertThat(page.contains("\\fB" + spelling + "\\fR"))
+                            .as(name + " " + spelling)
+                            .isEqualTo(!option.hidden());
                 }
             }
             command.subcommands().values().stream()
