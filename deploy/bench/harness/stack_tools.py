@@ -48,7 +48,7 @@ class TidemarkOnStack(TidemarkBucket):
         """Returns the number of requests, and the time that the backup's own report names."""
         with open(self.report, encoding="utf-8") as file:
             report = json.load(file)
-        if report["changes"] != self.environment.get(CHANGES, "compare"):
+        if self.environment.get(CHANGES) == "summaries" and report["changes"] != "summaries":
             raise RunFailed(f"{self.name} has not used the summaries: {report['changesWhy']}")
         return {"requests": sum(one["requests"] for store in report["requests"].values() for one in store.values()), "took": report["seconds"]}
 
