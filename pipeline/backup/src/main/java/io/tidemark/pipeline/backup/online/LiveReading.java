@@ -83,7 +83,7 @@ public final class LiveReading implements AutoCloseable {
         /** Returns what the earlier backup has; null if the file must be read. */
         EarlierPages.@Nullable Untouched untouched(SourceFile file);
 
-        /** Returns what it has of a chunk of a changed file; null if a page may have to be read. Does not wait. */
+        /** Returns where the earlier backup has stored all pages of a chunk; null if a page may have to be read. It never waits. */
         default @Nullable PagePatch unchanged(FileProgress file, long position, int length) {
             return null;
         }

@@ -179,7 +179,7 @@ public final class SummarizedReading {
                         .doOnNext(patch -> countSkipped(patch, length));
     }
 
-    /** Does the same at once, but only for a chunk of which no page has to be read. Null also while the file's first chunk is on its way. */
+    /** Returns the patch for a chunk of which no page has to be read; otherwise null. It does not wait for the file's first chunk, but returns null. */
     @Nullable
     PagePatch unchanged(FileProgress file, long position, int length) {
         BitSet named = named(file, position, length);
@@ -191,7 +191,7 @@ public final class SummarizedReading {
         return patch;
     }
 
-    /** Returns the pages of a chunk that the summaries name; null if they cannot speak for it. */
+    /** Returns the pages of a chunk that the summaries name; null if the whole chunk has to be read. */
     private @Nullable BitSet named(FileProgress file, long position, int length) {
         ChangedBlocks blocks = changed;
         RelationSegment relation = file.file().relation();

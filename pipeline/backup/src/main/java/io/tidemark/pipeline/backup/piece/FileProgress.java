@@ -150,7 +150,7 @@ public final class FileProgress {
         known = found;
     }
 
-    /** Returns the same; {@link KnownFile#NONE} until the first chunk has been compared. */
+    /** Returns what an earlier backup has of the file; {@link KnownFile#NONE} until the work on its first chunk begins. */
     public KnownFile known() {
         return known;
     }

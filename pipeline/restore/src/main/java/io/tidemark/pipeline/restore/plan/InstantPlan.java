@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tablespaceBytes the size of the files in tablespaces, which are restored first
  */
 record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceBytes) {
-    /** The mount slows the replay of a byte by as much as an ordinary restore needs for three bytes. deploy/bench/README.md has the figures. */
+    /** Replay through the mount loses as much time on 1 GiB of WAL as a restore needs for 3 GiB of files. deploy/bench/README.md has the figures. */
     private static final int RESTORED_BYTES_FOR_A_BYTE_OF_WAL = 3;
 
     /** Below this much WAL, the difference is a few seconds. */
