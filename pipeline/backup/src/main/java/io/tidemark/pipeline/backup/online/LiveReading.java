@@ -283,7 +283,7 @@ public final class LiveReading implements AutoCloseable {
         if (patch.plan().changed() > 0) {
             Arrays.fill(slot.plain(), 0, stretch.length(), (byte) 0);
         }
-        for (PagePlan.Changed run : patch.changed()) {
+        for (PagePlan.Changed run : patch.plan().changedRuns()) {
             fill(slot, stretch, run.first() * shape.blockSize(), run.count() * shape.blockSize());
         }
         return done(slot, stretch).only(patch);

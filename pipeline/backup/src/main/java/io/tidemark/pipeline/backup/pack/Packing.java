@@ -224,9 +224,7 @@ public final class Packing implements AutoCloseable {
     }
 
     private static List<PageSpan> gathered(PagePlan plan, long firstPage) {
-        return plan.runs().stream()
-                .filter(PagePlan.Changed.class::isInstance)
-                .map(PagePlan.Changed.class::cast)
+        return plan.changedRuns().stream()
                 .map(run -> new PageSpan(firstPage + run.first(), run.count()))
                 .toList();
     }

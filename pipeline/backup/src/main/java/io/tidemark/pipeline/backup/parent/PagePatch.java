@@ -24,7 +24,7 @@ public final class PagePatch {
         this.plan = plan;
         this.digests = digests;
         this.bare = bare;
-        changed().forEach(run -> read.set(run.first(), run.first() + run.count()));
+        plan.changedRuns().forEach(run -> read.set(run.first(), run.first() + run.count()));
     }
 
     /** Returns one patch for neighbouring chunks of which no page is read. */
@@ -50,16 +50,6 @@ public final class PagePatch {
 
     public PagePlan plan() {
         return plan;
-    }
-
-    /** Returns the pages that are read and stored. */
-    public List<PagePlan.Changed> changed() {
-        return plan.changed() == 0
-                ? List.of()
-                : plan.runs().stream()
-                        .filter(PagePlan.Changed.class::isInstance)
-                        .map(PagePlan.Changed.class::cast)
-                        .toList();
     }
 
     /** Returns the digests of all pages, given a way to compute that of a page which was read. */

@@ -32,6 +32,16 @@ public record PagePlan(List<Run> runs, int changed) {
         return new PagePlan(List.of(new Changed(0, pages)), pages);
     }
 
+    /** Returns the pages that are stored now. */
+    public List<Changed> changedRuns() {
+        return changed == 0
+                ? List.of()
+                : runs.stream()
+                        .filter(Changed.class::isInstance)
+                        .map(Changed.class::cast)
+                        .toList();
+    }
+
     /** Whether all pages are stored now. */
     public boolean isAllChanged() {
         return runs.size() == 1 && runs.get(0) instanceof Changed;
