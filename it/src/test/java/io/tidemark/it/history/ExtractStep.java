@@ -67,15 +67,21 @@ final class ExtractStep {
                 "--pg-dump=" + clients.resolve("pg_dump"));
         words.addAll(options);
         history.must(words);
-        Programs.Outcome script = cluster.programs()
+        // The rows go into a file, because only the last MiB of a program's output is kept.
+        Path script = directory.resolve("rows.sql");
+        Programs.Outcome printed = cluster.programs()
                 .run(
-                        List.of(clients.resolve("pg_restore").toString(), "--data-only", "--file=-", file.toString()),
+                        List.of(
+                                clients.resolve("pg_restore").toString(),
+                                "--data-only",
+                                "--file=" + script,
+                                file.toString()),
                         directory,
                         Duration.ofMinutes(2));
-        assertThat(script.exit()).as(script.errors()).isZero();
+        assertThat(printed.exit()).as(printed.errors()).isZero();
         Files.delete(file);
         Map<String, Map<Integer, String>> tables = new TreeMap<>();
-        COPY.matcher(script.output())
+        COPY.matcher(Files.readString(script))
                 .results()
                 .forEach(copy -> tables.put(
                         copy.group(1),
@@ -83,6 +89,7 @@ final class ExtractStep {
                                 .lines()
                                 .map(line -> line.split("\t", 2))
                                 .collect(Collectors.toMap(row -> Integer.valueOf(row[0]), row -> row[1]))));
+        Files.delete(script);
         return tables;
     }
 
