@@ -199,7 +199,8 @@ final class LongOutagesTest {
                                         any -> opens.timeout(Duration.ofSeconds(3))
                                                 .onErrorReturn(false),
                                         AT_ONCE)
-                                .toIterable())
+                                .collectList()
+                                .block())
                         .containsOnly(false);
                 repair.run();
 
