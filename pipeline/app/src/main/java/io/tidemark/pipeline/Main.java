@@ -135,6 +135,8 @@ public final class Main {
         } catch (TimeoutException e) {
             running.dispose();
             context.site().settle();
+            // The shutdown hook would otherwise take the exit for a signal, and change its code.
+            answer.cancel(/* mayInterruptIfRunning= */ false);
             throw new DeadlinePassed(
                     CommandWords.command(args) + " did not end within "
                             + Wiring.deadline(context, contract).toSeconds() + " s",

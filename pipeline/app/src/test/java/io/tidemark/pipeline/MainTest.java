@@ -163,13 +163,41 @@ final class MainTest {
                 .contains("do not start PostgreSQL on it. The same command resumes");
     }
 
-    private Ended terminated(String... args) throws Exception {
-        Path pipe = directory.resolve("pipe.yaml");
-        Files.deleteIfExists(pipe);
-        assertThat(new ProcessBuilder("mkfifo", "-m", "600", pipe.toString())
+    /** PostgreSQL would take exit code 143 for its own shutdown, and would not report that the recovery has failed. */
+    @Test
+    void archiveGetWhoseDiskDoesNotAnswer_endsInDoubt_andNotAsAfterASignal() throws Exception {
+        Path data = directory.resolve("data");
+        pipe(Files.createDirectories(data.resolve("global")).resolve("pg_control"));
+        Path config = Files.writeString(directory.resolve("tidemark.yaml"), """
+                cluster: { prod: { data-directory: %s } }
+                repository: { local: { directory: %s } }
+                keys: { provider: { box: { file: %s } }, recipients: [ { provider: box } ] }
+                archive-get: { deadline: 1s, patience: 0s }
+                daemon: { start: never }
+                """.formatted(
+                        data, Files.createDirectory(directory.resolve("local")), directory.resolve("box.key")));
+
+        Ended ended = run(
+                "--config=" + config,
+                "archive-get",
+                "000000010000000000000002",
+                Files.createDirectory(data.resolve("pg_wal")) + "/RECOVERYXLOG");
+
+        assertThat(ended.code()).as(ended.err()).isEqualTo(205);
+        assertThat(ended.err()).contains("did not end within 1 s").doesNotContain("interrupted");
+    }
+
+    private static Path pipe(Path path) throws Exception {
+        Files.deleteIfExists(path);
+        assertThat(new ProcessBuilder("mkfifo", "-m", "600", path.toString())
                         .start()
                         .waitFor())
                 .isZero();
+        return path;
+    }
+
+    private Ended terminated(String... args) throws Exception {
+        Path pipe = pipe(directory.resolve("pipe.yaml"));
         Process process = start(List.of(), Map.of("TIDEMARK_CONFIG", pipe.toString()), args);
         // Opening a pipe for writing waits for its reader. After that, the command is reading its configuration.
         Process writer = new ProcessBuilder("sh", "-c", "exec sleep 120 >\"$0\"", pipe.toString()).start();
