@@ -110,9 +110,7 @@ final class ManualHost implements AutoCloseable {
     /** Replaces paths and ports of the manual by those of this machine. */
     String place(String text) {
         String withPort = PORT_OF_A_COPY.matcher(text).replaceAll(portOfCopies);
-        return OUR_PLACES
-                .matcher(withPort.replace("/usr/bin/tidemark", launcher.toString()))
-                .replaceAll(root + "/$1");
+        return OUR_PLACES.matcher(withPort).replaceAll(root + "/$1").replace("/usr/bin/tidemark", launcher.toString());
     }
 
     Path path(String text) {
