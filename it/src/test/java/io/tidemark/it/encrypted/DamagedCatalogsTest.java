@@ -7,9 +7,7 @@ import io.tidemark.it.cluster.Damage;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Stores;
+import io.tidemark.it.inprocess.OneStore;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.local.LocalDirectoryStore;
@@ -24,14 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import reactor.core.publisher.Mono;
 
 /** With pg_tde, a backup reads its catalogs back while its expiry already lists the repository. The expiry must know of the damage that this finds. */
 @ExtendWith(TestEnvironment.Provided.class)
-final class DamagedCatalogsTest implements Stores {
+final class DamagedCatalogsTest {
     private final Cluster cluster;
     private final Ledger ledger = new Ledger(108);
-    private ObjectStore store;
 
     DamagedCatalogsTest(TestEnvironment environment) {
         cluster = Cluster.encrypted(environment);
@@ -52,7 +48,7 @@ final class DamagedCatalogsTest implements Stores {
             last = ledger.write(session, 3);
         }
         Path root = cluster.repository("local").resolve("prod");
-        store = new MeddlingStore(
+        ObjectStore store = new MeddlingStore(
                 LocalDirectoryStore.open(root, InProcessCommand.ENGINE.files(), InProcessCommand.ENGINE.random()),
                 "/manifest",
                 () -> damagePacks(root, intact));
@@ -62,7 +58,7 @@ final class DamagedCatalogsTest implements Stores {
         InProcessCommand.Answer backup = InProcessCommand.run(
                 cluster.directory(),
                 Duration.ofMinutes(5),
-                this,
+                new OneStore(store),
                 "backup",
                 "--full",
                 "--checkpoint=fast",
@@ -88,15 +84,5 @@ final class DamagedCatalogsTest implements Stores {
                 }
             }
         }
-    }
-
-    @Override
-    public ObjectStore store(ClusterSettings ofCluster, RepositorySettings repository) {
-        return store;
-    }
-
-    @Override
-    public Mono<ObjectStore> newRoot(ClusterSettings ofCluster, RepositorySettings repository) {
-        return Mono.just(store);
     }
 }

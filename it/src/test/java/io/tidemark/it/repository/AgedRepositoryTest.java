@@ -8,6 +8,7 @@ import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.InProcessCommand;
+import io.tidemark.it.inprocess.OneStore;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -17,13 +18,9 @@ import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
-import io.tidemark.pipeline.engine.Stores;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
-import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,13 +45,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import reactor.core.publisher.Mono;
 
 /** Counts what commands ask of an {@link AgedRepository}. A real server goes on where the generated WAL ends. docs/reference/limits.md has the counts. */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class AgedRepositoryTest implements Stores {
+final class AgedRepositoryTest {
     /** A listing takes one request for 1 000 segments. */
     private static final int MOST_REQUESTS = 1000 + AgedRepository.SEGMENTS / 1000;
 
@@ -100,7 +96,7 @@ final class AgedRepositoryTest implements Stores {
                         cluster.product().configuration().toString(), settings, null, GlobalOptions.Verbosity.NORMAL),
                 cluster.directory(),
                 System.out,
-                this);
+                new OneStore(store));
         repository = open();
         aged = new AgedRepository(
                 store,
@@ -307,16 +303,7 @@ final class AgedRepositoryTest implements Stores {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("--config", cluster.product().configuration().toString()));
         settings.forEach(setting -> all.addAll(List.of("--set", setting)));
-        return InProcessCommand.run(cluster.directory(), Duration.ofMinutes(10), this, all.toArray(String[]::new));
-    }
-
-    @Override
-    public ObjectStore store(ClusterSettings ofCluster, RepositorySettings ofRepository) {
-        return store;
-    }
-
-    @Override
-    public Mono<ObjectStore> newRoot(ClusterSettings ofCluster, RepositorySettings ofRepository) {
-        return Mono.just(store);
+        return InProcessCommand.run(
+                cluster.directory(), Duration.ofMinutes(10), new OneStore(store), all.toArray(String[]::new));
     }
 }

@@ -6,11 +6,8 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Stores;
+import io.tidemark.it.inprocess.OneStore;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import reactor.core.publisher.Mono;
 
 /** Counts the requests of a nightly backup and of a plan, and how many of them wait for each other. */
 @ExtendWith(TestEnvironment.Provided.class)
-final class RequestCountTest implements Stores {
+final class RequestCountTest {
     private static final boolean ENCRYPTED = System.getProperty("tidemark.pg_tde") != null;
 
     /** Each line is one round trip, and the backup exists after the twelfth. The requests after a bar are made only for pg_tde. */
@@ -167,7 +163,7 @@ final class RequestCountTest implements Stores {
         InProcessCommand.run(
                         cluster.directory(),
                         Duration.ofMinutes(5),
-                        this,
+                        new OneStore(store),
                         Stream.concat(
                                         Stream.of(words),
                                         Stream.of(
@@ -179,15 +175,5 @@ final class RequestCountTest implements Stores {
                 .succeeded();
         System.out.println(words[0] + ": " + store.requests().size() + " requests");
         return store.requests();
-    }
-
-    @Override
-    public ObjectStore store(ClusterSettings ofCluster, RepositorySettings repository) {
-        return store;
-    }
-
-    @Override
-    public Mono<ObjectStore> newRoot(ClusterSettings ofCluster, RepositorySettings repository) {
-        return Mono.just(store);
     }
 }
