@@ -30,7 +30,8 @@ public interface ObjectBody {
         return new ObjectBody() {
             @Override
             public Flux<ByteBuf> bytes() {
-                return copy.length == 0 ? Flux.empty() : Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(copy)));
+                // Flux.just gets no buffer, because a cancellation can make it both discard and emit its item.
+                return copy.length == 0 ? Flux.empty() : Flux.just(copy).map(Unpooled::wrappedBuffer);
             }
 
             @Override

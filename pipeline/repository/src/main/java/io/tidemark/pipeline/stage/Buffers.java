@@ -27,12 +27,13 @@ public final class Buffers {
     private Buffers() {}
 
     /**
-     * Returns a flow of one buffer, which each subscriber gets anew.
+     * Returns a flow of one buffer, which each subscriber gets anew. Use this instead of {@code Flux.just(buffer)}: if a cancellation
+     * and a request come at the same time, that operator both discards and emits its item.
      *
      * @param bytes lent; they must not change while the flow is used
      */
     public static Flux<ByteBuf> of(ByteBuffer bytes) {
-        return Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(bytes)));
+        return Flux.just(bytes).map(Unpooled::wrappedBuffer);
     }
 
     /** Does the same for an array. */

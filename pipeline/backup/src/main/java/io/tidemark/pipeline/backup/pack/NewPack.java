@@ -62,7 +62,8 @@ public final class NewPack {
 
     /** Returns the compressed chunks, given. They are the same at each call. Must not be used after {@link #release}. */
     public Flux<ByteBuf> frames() {
-        return Flux.fromIterable(slabs).map(ByteBuf::retainedDuplicate);
+        // After a cancellation, Flux.fromIterable would discard the other slabs, which the next attempt needs.
+        return Flux.range(0, slabs.size()).map(index -> slabs.get(index).retainedDuplicate());
     }
 
     /** Returns the length of the sealed object in bytes. */

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.Buffers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -121,7 +122,7 @@ final class FetchedFile {
     }
 
     private Flux<ByteBuf> rest(byte[] first, InputStream from) {
-        return Flux.just(Unpooled.wrappedBuffer(first))
+        return Buffers.of(first)
                 .concatWith(Flux.<ByteBuf>generate(sink -> next(from, sink)).subscribeOn(files));
     }
 
