@@ -16,6 +16,7 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.sinks.testing.ManualTimer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,13 +40,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Runs real daemons inside the test's process, with work that the test can examine. */
 @Timeout(60)
 final class DaemonTest {
     private final Scheduler files = Schedulers.newBoundedElastic(16, 1000, "test-daemon", 60, true);
-    private final VirtualTimeScheduler timer = VirtualTimeScheduler.create();
+    private final ManualTimer timer = new ManualTimer();
     private final List<Event> events = new CopyOnWriteArrayList<>();
     private final List<Started> started = new ArrayList<>();
 

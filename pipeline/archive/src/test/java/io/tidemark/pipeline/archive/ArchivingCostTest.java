@@ -21,6 +21,7 @@ import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.keys.TestKey;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.testing.ManualTimer;
 import io.tidemark.sinks.testing.MemoryStore;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.io.IOException;
@@ -42,7 +43,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
-import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Counts the requests that archiving a segment needs: one put and three small gets in a new process, and one put and one get in the daemon. */
 @Tag("slow")
@@ -215,8 +215,8 @@ final class ArchivingCostTest {
                         "GET tidemark.json", "GET keys/00000001.json", "GET keys/00000002.json", "GET " + object);
     }
 
-    private VirtualTimeScheduler keepKeyset() throws IOException {
-        VirtualTimeScheduler time = VirtualTimeScheduler.create();
+    private ManualTimer keepKeyset() throws IOException {
+        ManualTimer time = new ManualTimer();
         bench.repositories.set(
                 0,
                 new ConfiguredRepository(
@@ -254,7 +254,7 @@ final class ArchivingCostTest {
     @ParameterizedTest
     @ValueSource(strings = {"a minute", "a command on this host", "pruning"})
     void keptKeyset_givesWayToARotation_after(String cause) throws IOException {
-        VirtualTimeScheduler time = keepKeyset();
+        ManualTimer time = keepKeyset();
         rotate(first, 2);
         switch (cause) {
             case "a minute" -> time.advanceTimeBy(Duration.ofMinutes(1));

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.sinks.testing.ManualTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
-import reactor.test.scheduler.VirtualTimeScheduler;
 
 final class CheckRunTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
-    private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+    private final ManualTimer time = new ManualTimer();
     private final AtomicInteger asked = new AtomicInteger();
     private final CheckRun check = new CheckRun(
             Mono.defer(() -> {

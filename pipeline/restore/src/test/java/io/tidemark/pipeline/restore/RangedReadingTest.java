@@ -19,6 +19,7 @@ import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.testing.ManualTimer;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Packs are read in ranges of the configured size, as many at once as configured, and no byte is read twice. */
 final class RangedReadingTest {
@@ -42,7 +42,7 @@ final class RangedReadingTest {
             Backups.header("20261127T020000Z-0a1b2c", 1, "0/3000028", "0/30000A0", "2026-11-27T02:00:00Z");
 
     private final TestRepository repository = new TestRepository();
-    private final VirtualTimeScheduler clock = VirtualTimeScheduler.create();
+    private final ManualTimer clock = new ManualTimer();
 
     @TempDir
     private Path scratch;
@@ -50,7 +50,6 @@ final class RangedReadingTest {
     @AfterEach
     void wipe() {
         repository.keyring().close();
-        clock.dispose();
     }
 
     /** The file has twelve chunks of 1 MiB. They cannot be compressed, so each takes a little more than 1 MiB. */

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.event.Event;
+import io.tidemark.sinks.testing.ManualTimer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -21,13 +22,12 @@ import org.junit.jupiter.api.Timeout;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Schedulers;
-import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** A small server on this host's own address. It must answer Prometheus, and must withstand callers that misbehave. */
 @Timeout(120)
 final class MetricsServerTest {
     private final LinkedBlockingQueue<Event> events = new LinkedBlockingQueue<>();
-    private final VirtualTimeScheduler timer = VirtualTimeScheduler.create();
+    private final ManualTimer timer = new ManualTimer();
     private final HostMetrics metrics = new HostMetrics(
             HostMetrics.Range.EVERYTHING, Clock.fixed(Standings.NOW, ZoneOffset.UTC), Schedulers.immediate());
     private final Disposable.Composite running = Disposables.composite();

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.daemon.protocol.CallFormat;
 import io.tidemark.pipeline.daemon.protocol.CallHandler;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.sinks.testing.ManualTimer;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -31,14 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Uses real sockets. Seconds pass when the test says so. */
 @Timeout(60)
 final class ListenerTest {
     private static final Path ROOT = Path.of("/");
 
-    private final VirtualTimeScheduler timer = VirtualTimeScheduler.create();
+    private final ManualTimer timer = new ManualTimer();
     private final Scheduler calls = Schedulers.newBoundedElastic(8, 1000, "test-calls", 60, true);
     private final List<SocketChannel> open = new ArrayList<>();
     private final CountDownLatch begun = new CountDownLatch(1);

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.keys.cache.CacheBounds;
 import io.tidemark.pipeline.keys.cache.CachingKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
+import io.tidemark.sinks.testing.ManualTimer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** The token's file is read when it is needed, may be replaced at any time, and is never quoted. */
 final class VaultTokenTest {
@@ -113,7 +113,7 @@ final class VaultTokenTest {
 
     @Test
     void fetch_tokenFileGoneForAMoment_takesNoKeyOutOfTheCache() throws InterruptedException {
-        VirtualTimeScheduler time = VirtualTimeScheduler.create();
+        ManualTimer time = new ManualTimer();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>();
         Duration hour = Duration.ofHours(1);
         try (CachingKeyProvider cache = new CachingKeyProvider(
