@@ -18,7 +18,7 @@ final class ClassDataTest {
             TIDEMARK_JAVA_OPTS=${TIDEMARK_JAVA_OPTS% -XX:TieredStopAtLevel=1}
             case $TIDEMARK_JAVA_OPTS in
                 -XshowSettings*) echo "    java.home = $(dirname "$0")/.." ;;
-                -XX:DumpLoadedClassList=*) echo 'model/PutObjectResponse id: 0' >"${TIDEMARK_JAVA_OPTS#*=}" ;;
+                -XX:DumpLoadedClassList=*) echo 'model/CompletedMultipartUpload id: 0' >"${TIDEMARK_JAVA_OPTS#*=}" ;;
                 *-XX:SharedArchiveFile=*)
                     archive=${TIDEMARK_JAVA_OPTS##*=}
                     [ -f "$(dirname "$0")/fails" ] || echo new >"$archive"
