@@ -14,6 +14,7 @@ import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Schedulers;
@@ -46,6 +48,7 @@ public final class Main {
     private final Contract contract;
     private final AtomicBoolean interrupted = new AtomicBoolean();
     private boolean isAnsweredQuickly;
+    private @Nullable Engine engine;
 
     private Main(String[] args, Console console) {
         this.args = args;
@@ -61,7 +64,14 @@ public final class Main {
             // Nothing has to be undone. From Java 21 on, System.exit would search all jars for a logger.
             Runtime.getRuntime().halt(number);
         }
-        System.exit(number);
+        try {
+            // After a signal, its thread needs the connections to clean up.
+            if (main.engine != null && !main.interrupted.get()) {
+                main.engine.prepareExit();
+            }
+        } finally {
+            System.exit(number);
+        }
     }
 
     private int run() {
@@ -115,6 +125,7 @@ public final class Main {
     private ExitCode await(Invocation invocation) throws Throwable {
         CommandContext context = Wiring.context(invocation.options(), console, contract);
         console = context.console();
+        engine = context.site().engine();
         CompletableFuture<ExitCode> answer = new CompletableFuture<>();
         Disposable.Swap running = Disposables.swap();
         // Without these two handlers, an error that ends a task on some thread would leave this thread waiting until

@@ -151,6 +151,11 @@ public final class S3Connection implements AutoCloseable {
         return store(root);
     }
 
+    /** Returns the event loops of this connection, the same object at each call. The caller must not end them. */
+    public Iterable<? extends Executor> eventLoops() {
+        return loops.eventLoopGroup();
+    }
+
     /** Closes connections and event loops. Running requests fail. */
     @Override
     public void close() {

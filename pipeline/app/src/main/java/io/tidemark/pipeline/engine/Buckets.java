@@ -21,7 +21,6 @@ import io.tidemark.sinks.s3.S3Store;
 import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -41,24 +40,27 @@ final class Buckets {
     private final Supplier<S3Connection.Tools> tools;
     private final AccessKey accessKey;
     private final Random random;
+    private final NetworkThreads network;
     private final Map<Bucket, Opening> openings = new ConcurrentHashMap<>();
 
     /**
      * A client that is opened once. Other buckets do not wait meanwhile: the files of this one may be on a server that does not
      * answer.
      */
-    private static final class Opening {
+    private final class Opening {
         private @Nullable S3Connection opened;
 
         synchronized S3Connection get(Supplier<S3Connection> opening) {
             if (opened == null) {
                 opened = opening.get();
+                network.add(opened.eventLoops());
             }
             return opened;
         }
 
         synchronized void close() {
             if (opened != null) {
+                network.remove(opened.eventLoops());
                 opened.close();
             }
         }
@@ -68,24 +70,19 @@ final class Buckets {
      * @param partRetry how often, and for how long, a part of an upload is sent again
      * @param partBytes memory for the parts of each bucket. Buckets do not share it, so one that hangs holds up no other
      */
-    Buckets(
-            Scheduler files,
-            Clock clock,
-            Random random,
-            RetryPolicy partRetry,
-            long partBytes,
-            Map<String, String> environment,
-            Supplier<@Nullable HttpProxy> proxy) {
+    Buckets(Engine engine, RetryPolicy partRetry, long partBytes, Supplier<@Nullable HttpProxy> proxy) {
+        Scheduler files = engine.files();
+        this.random = engine.random();
+        this.network = engine.network();
         this.tools = () -> new S3Connection.Tools(
                 new PartMemory(partBytes),
                 files,
                 () -> partRetry.retry("put a part", random, files),
-                clock,
+                engine.clock(),
                 Buckets::certificates,
                 ObjectNames::isShortLived,
                 proxy.get());
-        this.accessKey = new AccessKey(environment);
-        this.random = random;
+        this.accessKey = new AccessKey(engine.environment());
     }
 
     private static List<X509Certificate> certificates(Path trust) {

@@ -140,14 +140,7 @@ final class ConfiguredStores implements Stores {
 
     synchronized Buckets buckets() {
         if (buckets == null) {
-            buckets = new Buckets(
-                    engine.files(),
-                    engine.clock(),
-                    engine.random(),
-                    RetryPolicy.within(PART_DEADLINE),
-                    partBytes(),
-                    engine.environment(),
-                    this::proxy);
+            buckets = new Buckets(engine, RetryPolicy.within(PART_DEADLINE), partBytes(), this::proxy);
         }
         return buckets;
     }

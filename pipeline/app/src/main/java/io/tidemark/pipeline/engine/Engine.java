@@ -27,6 +27,7 @@ public final class Engine {
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
     private final Map<String, String> environment;
+    private final NetworkThreads network = new NetworkThreads();
     private @Nullable FileThreads files;
     private @Nullable Scheduler cpu;
     private @Nullable Scheduler storeTimer;
@@ -48,6 +49,15 @@ public final class Engine {
 
     public Map<String, String> environment() {
         return environment;
+    }
+
+    /** Keeps idle event loops from delaying the exit. No connection works afterwards, so call this only just before the process ends. */
+    public void prepareExit() {
+        network.park();
+    }
+
+    NetworkThreads network() {
+        return network;
     }
 
     public synchronized FileThreads files() {
@@ -77,6 +87,7 @@ public final class Engine {
     synchronized EventLoops loops() {
         if (loops == null) {
             loops = EventLoops.open(LOOPS);
+            network.add(loops.group());
         }
         return loops;
     }

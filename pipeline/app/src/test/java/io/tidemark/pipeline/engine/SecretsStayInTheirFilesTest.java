@@ -34,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -137,20 +136,15 @@ final class SecretsStayInTheirFilesTest {
                 .get("a")
                 .place();
         Duration moment = Duration.ofMillis(1);
-        Buckets buckets = new Buckets(
-                Schedulers.immediate(),
-                Clock.systemUTC(),
-                new Random(1),
-                new RetryPolicy(moment, moment, moment, moment),
-                1 << 20,
-                Map.of(),
-                () -> null);
+        Engine engine = new Engine(Clock.systemUTC(), Map.of());
+        Buckets buckets = new Buckets(engine, new RetryPolicy(moment, moment, moment, moment), 1 << 20, () -> null);
         try {
             var unused = buckets.store((RepositoryPlace.Bucket) place, "prod")
                     .stat(ObjectNames.index("x"))
                     .block(PATIENCE);
         } finally {
             buckets.close();
+            engine.files().dispose();
         }
     }
 
