@@ -192,8 +192,11 @@ final class ServiceTest {
         site.synchronise();
     }
 
-    /** Waits for the next full minute, and returns it as a daily schedule. All backups and rehearsals are older than that. */
+    /**
+     * Waits for the full minute after the next one, and returns it as a daily schedule. A backup from the minute before would count as the
+     * scheduled one, because the clocks of nodes may differ.
+     */
     private String scheduleThatIsDue() throws IOException {
-        return host.succeed("sleep $((60 - $(date +%-S))); date '+%-M %-H * * *'");
+        return host.succeed("sleep $((120 - $(date +%-S))); date '+%-M %-H * * *'");
     }
 }
