@@ -220,6 +220,19 @@ public final class MadeWal {
                         .array());
     }
 
+    /** Adds a shutdown checkpoint on timeline 1 with wal_level = replica. It has only the whole seconds of this time. */
+    public void shutDown(Instant time) {
+        record(
+                0,
+                0,
+                little(88)
+                        .putInt(8, 1)
+                        .putInt(12, 1)
+                        .putInt(20, 1)
+                        .putLong(64, time.getEpochSecond())
+                        .array());
+    }
+
     /**
      * Adds the records of a DROP TABLE: the lock and the commit.
      *

@@ -292,6 +292,27 @@ final class CheckedTargetTest {
     }
 
     @Test
+    void time_inTheSecondOfTheShutdown_isReachedUpToTheLastCommit() {
+        Instant second = TestRepository.ARCHIVED;
+        cluster.wal().commit(700, second.plusMillis(351));
+        cluster.wal().switched();
+        cluster.wal().shutDown(second.plusMillis(788));
+        cluster.archive();
+
+        assertThat(plan(new RecoveryTarget.Time(second.plusMillis(280))).settings())
+                .contains(new ServerSetting("recovery_target_time", "2026-11-27 03:00:00.280000+00"));
+        assertThat(Running.plan(cluster.repository(), atLeast("2026-11-27T03:00:00.351Z"))
+                        .through())
+                .isPresent();
+        assertRefused(
+                new RecoveryTarget.Time(second.plusMillis(352)),
+                "every commit up to \"2026-11-27 03:00:00.351",
+                "--time \"2026-11-27 03:00:00.351");
+        assertThat(plan(new RecoveryTarget.Time(second.plusMillis(351))).through())
+                .isPresent();
+    }
+
+    @Test
     void damagedRecord_onTheWay_isRefused_andTheLastMomentBeforeItIsNamed() {
         Lsn last = cluster.wal().commit(700, TWO.plusSeconds(60));
         Lsn damaged = cluster.wal().commit(701, TWO.plusSeconds(61));

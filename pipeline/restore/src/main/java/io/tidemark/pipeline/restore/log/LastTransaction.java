@@ -19,7 +19,9 @@ import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.RecordTime;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -139,13 +141,18 @@ public final class LastTransaction {
 
     /** Returns the latest time in the WAL. All that was committed before this time is in the WAL. Empty if no record has a time. */
     public Optional<Instant> knownUntil() {
-        return awaitOptional(log.search(
-                                backup.redo(),
-                                end,
-                                LogSpan.Order.NEWEST_FIRST,
-                                facts -> facts.latestTime().isPresent())
-                        .next())
-                .flatMap(found -> found.facts().latestTime());
+        Flux<Instant> times = log.search(
+                        backup.redo(),
+                        end,
+                        LogSpan.Order.NEWEST_FIRST,
+                        facts -> facts.latestTime().isPresent())
+                .map(found -> found.facts().latestTime().orElseThrow());
+        // A checkpoint has only whole seconds, so an earlier segment may have a later time in the same second.
+        return awaitOptional(times.next()
+                .flatMap(newest -> newest.getNano() != 0
+                        ? Mono.just(newest)
+                        : times.takeWhile(time -> time.getEpochSecond() == newest.getEpochSecond())
+                                .reduce(newest, BinaryOperator.maxBy(Instant::compareTo))));
     }
 
     /**
