@@ -6,17 +6,15 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Damage;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.inprocess.ClusterCommands;
 import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.it.inprocess.OneStore;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.sinks.ObjectStore;
-import io.tidemark.sinks.local.LocalDirectoryStore;
 import io.tidemark.sinks.testing.MeddlingStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,24 +46,13 @@ final class DamagedCatalogsTest {
             last = ledger.write(session, 3);
         }
         Path root = cluster.repository("local").resolve("prod");
-        ObjectStore store = new MeddlingStore(
-                LocalDirectoryStore.open(root, InProcessCommand.ENGINE.files(), InProcessCommand.ENGINE.random()),
-                "/manifest",
-                () -> damagePacks(root, intact));
-        // The command runs in this process, whose user may not be that of the server.
-        Files.copy(cluster.directory().resolve("box.key"), memory.resolve("box.key"));
+        ClusterCommands commands = new ClusterCommands(cluster, server, memory);
+        ObjectStore store = new MeddlingStore(commands.openStore(), "/manifest", () -> damagePacks(root, intact));
 
-        InProcessCommand.Answer backup = InProcessCommand.run(
-                cluster.directory(),
-                Duration.ofMinutes(5),
-                new OneStore(store),
+        InProcessCommand.Answer backup = commands.run(
+                store,
                 "backup",
                 "--full",
-                "--checkpoint=fast",
-                "--config=" + cluster.product().configuration(),
-                "--set=keys.memory=" + memory,
-                "--set=keys.provider.box.file=" + memory.resolve("box.key"),
-                "--set=cluster.prod.connection=" + cluster.connection(server),
                 "--set=cluster.prod.retention.keep-last=1",
                 "--set=cluster.prod.retention.grace=0s");
 

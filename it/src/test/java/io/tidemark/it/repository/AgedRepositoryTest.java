@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.inprocess.ClusterCommands;
 import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.it.inprocess.OneStore;
 import io.tidemark.pipeline.catalog.Repository;
@@ -21,7 +22,6 @@ import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
-import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
@@ -56,7 +55,7 @@ final class AgedRepositoryTest {
 
     private final TestEnvironment environment;
     private final Cluster cluster;
-    private final List<String> settings = new ArrayList<>();
+    private ClusterCommands commands;
     private CountingStore store;
     private CommandContext context;
     private Repository repository;
@@ -79,21 +78,15 @@ final class AgedRepositoryTest {
                 data.resolve("pg_wal/" + AgedRepository.LAST_TIMELINE + ".history"),
                 AgedRepository.history(AgedRepository.LAST_TIMELINE));
         server.start();
-        // The commands run in this process, whose user may not be that of the server.
-        Path key = Files.copy(cluster.directory().resolve("box.key"), memory.resolve("box.key"));
-        settings.add("keys.provider.box.file=" + key);
         production = DataDirectorySystem.read(data).orElseThrow();
-        settings.addAll(List.of(
-                "keys.memory=" + memory.resolve("own"),
-                "cluster.prod.connection=" + cluster.connection(server),
-                "backup.checkpoint=fast"));
-        store = new CountingStore(LocalDirectoryStore.open(
-                cluster.repository("local").resolve("prod"),
-                InProcessCommand.ENGINE.files(),
-                InProcessCommand.ENGINE.random()));
+        commands = new ClusterCommands(cluster, server, memory);
+        store = new CountingStore(commands.openStore());
         context = InProcessCommand.context(
                 new GlobalOptions(
-                        cluster.product().configuration().toString(), settings, null, GlobalOptions.Verbosity.NORMAL),
+                        cluster.product().configuration().toString(),
+                        commands.settings(),
+                        null,
+                        GlobalOptions.Verbosity.NORMAL),
                 cluster.directory(),
                 System.out,
                 new OneStore(store));
@@ -236,10 +229,6 @@ final class AgedRepositoryTest {
         aged.addDay(production, day);
         continueAt(next);
         server.start();
-        // The server has another port now.
-        settings.replaceAll(one -> one.startsWith("cluster.prod.connection=")
-                ? "cluster.prod.connection=" + cluster.connection(server)
-                : one);
         try (Connection session = server.connect()) {
             Cluster.text(session, "SELECT txid_current()");
             Cluster.text(session, "SELECT pg_switch_wal()");
@@ -300,10 +289,6 @@ final class AgedRepositoryTest {
     }
 
     private InProcessCommand.Answer run(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--config", cluster.product().configuration().toString()));
-        settings.forEach(setting -> all.addAll(List.of("--set", setting)));
-        return InProcessCommand.run(
-                cluster.directory(), Duration.ofMinutes(10), new OneStore(store), all.toArray(String[]::new));
+        return commands.run(store, words);
     }
 }

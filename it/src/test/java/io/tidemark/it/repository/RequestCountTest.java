@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.it.inprocess.OneStore;
+import io.tidemark.it.inprocess.ClusterCommands;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.sinks.local.LocalDirectoryStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -75,7 +71,8 @@ final class RequestCountTest {
 
     private final Cluster cluster;
     private PostgresServer server;
-    private Path memory;
+    private Path scratch;
+    private ClusterCommands commands;
     private RoundTrips store;
 
     RequestCountTest(TestEnvironment environment) {
@@ -86,13 +83,9 @@ final class RequestCountTest {
     void backUp(@TempDir Path directory) throws Exception {
         cluster.initRepositories();
         server = cluster.newServerWith(new Ledger(94));
-        // The commands run in this process, whose user may not be that of the server.
-        memory = directory;
-        Files.copy(cluster.directory().resolve("box.key"), memory.resolve("box.key"));
-        store = new RoundTrips(LocalDirectoryStore.open(
-                cluster.repository("local").resolve("prod"),
-                InProcessCommand.ENGINE.files(),
-                InProcessCommand.ENGINE.random()));
+        scratch = directory;
+        commands = new ClusterCommands(cluster, server, directory);
+        store = new RoundTrips(commands.openStore());
     }
 
     @AfterEach
@@ -136,8 +129,7 @@ final class RequestCountTest {
         rounds.lines()
                 .map(line -> ENCRYPTED ? line : line.replaceFirst(" [|].*", ""))
                 .forEach(line -> store.expect(List.of(line.split(", | [|] "))));
-        return requests(Stream.concat(Stream.of("backup", "--checkpoint=fast"), Stream.of(options))
-                .toArray(String[]::new));
+        return requests(Stream.concat(Stream.of("backup"), Stream.of(options)).toArray(String[]::new));
     }
 
     @Test
@@ -153,26 +145,14 @@ final class RequestCountTest {
                     session, "SELECT last_archived_wal >= '" + last + "' FROM pg_stat_archiver", "all is archived");
         }
 
-        assertThat(requests("restore", "--dry-run", "--to=" + memory.resolve("copy")).stream()
+        assertThat(requests("restore", "--dry-run", "--to=" + scratch.resolve("copy")).stream()
                         .distinct())
                 .filteredOn(one -> one.matches("GET .*/[0-9A-F]{24}"))
                 .hasSizeLessThanOrEqualTo(4);
     }
 
     private List<String> requests(String... words) {
-        InProcessCommand.run(
-                        cluster.directory(),
-                        Duration.ofMinutes(5),
-                        new OneStore(store),
-                        Stream.concat(
-                                        Stream.of(words),
-                                        Stream.of(
-                                                "--config=" + cluster.product().configuration(),
-                                                "--set=keys.memory=" + memory,
-                                                "--set=keys.provider.box.file=" + memory.resolve("box.key"),
-                                                "--set=cluster.prod.connection=" + cluster.connection(server)))
-                                .toArray(String[]::new))
-                .succeeded();
+        commands.run(store, words).succeeded();
         System.out.println(words[0] + ": " + store.requests().size() + " requests");
         return store.requests();
     }
