@@ -58,7 +58,7 @@ public final class ManualTimer implements Scheduler {
 
     @Override
     public synchronized long now(TimeUnit unit) {
-        return unit.convert(now, TimeUnit.NANOSECONDS);
+        return unit.convert(Duration.ofNanos(now));
     }
 
     @Override
