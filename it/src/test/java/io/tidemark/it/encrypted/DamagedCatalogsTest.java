@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ final class DamagedCatalogsTest {
             last = ledger.write(session, 3);
         }
         Path root = cluster.repository("local").resolve("prod");
-        ClusterCommands commands = new ClusterCommands(cluster, server, memory);
+        ClusterCommands commands = new ClusterCommands(cluster, server, memory, Duration.ofMinutes(5));
         ObjectStore store = new MeddlingStore(commands.openStore(), "/manifest", () -> damagePacks(root, intact));
 
         InProcessCommand.Answer backup = commands.run(

@@ -17,12 +17,17 @@ public final class ClusterCommands {
     private final PostgresServer server;
     private final Path own;
     private final Path key;
+    private final Duration limit;
 
-    /** @param own an empty directory. The commands get their own key file and key memory there, because the server may have another user */
-    public ClusterCommands(Cluster cluster, PostgresServer server, Path own) throws IOException {
+    /**
+     * @param own an empty directory. The commands get their own key file and key memory there, because the server may have another user
+     * @param limit how long one command may take
+     */
+    public ClusterCommands(Cluster cluster, PostgresServer server, Path own, Duration limit) throws IOException {
         this.cluster = cluster;
         this.server = server;
         this.own = own;
+        this.limit = limit;
         this.key = Files.copy(cluster.directory().resolve("box.key"), own.resolve("box.key"));
     }
 
@@ -48,7 +53,6 @@ public final class ClusterCommands {
         List<String> all = new ArrayList<>(List.of(words));
         all.add("--config=" + cluster.product().configuration());
         settings().forEach(setting -> all.add("--set=" + setting));
-        return InProcessCommand.run(
-                cluster.directory(), Duration.ofMinutes(10), new OneStore(store), all.toArray(String[]::new));
+        return InProcessCommand.run(cluster.directory(), limit, new OneStore(store), all.toArray(String[]::new));
     }
 }

@@ -79,7 +79,7 @@ final class AgedRepositoryTest {
                 AgedRepository.history(AgedRepository.LAST_TIMELINE));
         server.start();
         production = DataDirectorySystem.read(data).orElseThrow();
-        commands = new ClusterCommands(cluster, server, memory);
+        commands = new ClusterCommands(cluster, server, memory, Duration.ofMinutes(10));
         store = new CountingStore(commands.openStore());
         context = InProcessCommand.context(
                 new GlobalOptions(

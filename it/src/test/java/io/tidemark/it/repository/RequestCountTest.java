@@ -10,6 +10,7 @@ import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -84,7 +85,7 @@ final class RequestCountTest {
         cluster.initRepositories();
         server = cluster.newServerWith(new Ledger(94));
         scratch = directory;
-        commands = new ClusterCommands(cluster, server, directory);
+        commands = new ClusterCommands(cluster, server, directory, Duration.ofMinutes(5));
         store = new RoundTrips(commands.openStore());
     }
 
