@@ -46,10 +46,13 @@ final class RequestCountTest {
             DELETE spare/.*, GET .*/wal/.*
             """;
 
-    /** The same with a retention rule, but without the requests for WAL. The list of damage is read after the catalogs, because reading them may find some. */
+    /**
+     * The same with a retention rule, but without the requests for WAL. With pg_tde, the catalogs are read from the new pack. That may find damage,
+     * so the expiry waits for it before it lists {@code index/system/}.
+     */
     private static final String EXPIRY = """
             PUT .*/intent/done, LIST keys/, LIST spare/, LIST. | GET .*/manifest
-            LIST .*/expired/, LIST .*/hold/, LIST .*/tombstone/
+            LIST .*/expired/, LIST .*/hold/, LIST .*/tombstone/ | GET .*/pack/.*
             GET .*/manifest, GET .*/manifest, GET .*/manifest, LIST .*/rival/
             LIST .*/tde.*
             LIST index/system/
