@@ -22,7 +22,14 @@ record DaemonView(String metrics, String page) {
     static DaemonView of(Production production) throws IOException {
         int port = ChildServer.freePort();
         production.restartDaemon(port);
-        Cluster.await(production.server(), () -> at(port).isRead(), "the daemon has read the repository");
+        try {
+            Cluster.await(production.server(), () -> at(port).isRead(), "the daemon has read the repository");
+        } catch (AssertionError late) {
+            throw new AssertionError(
+                    "the daemon has not read the repository:\n"
+                            + production.cluster().run("daemon", "status").said(),
+                    late);
+        }
         return at(port);
     }
 

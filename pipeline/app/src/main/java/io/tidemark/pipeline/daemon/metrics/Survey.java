@@ -12,7 +12,7 @@ import reactor.core.publisher.Mono;
 /**
  * Asks one question regularly and keeps the last answer. The same question never runs twice at a time. So if it hangs, it needs
  * only one thread, however long that takes. If an answer took long, the pause before the next question is longer, so that
- * watching a repository does not keep it busy.
+ * watching a repository does not keep it busy. After a failure the pause is shorter, so that a problem does not outlast its cause for long.
  *
  * @param <T> the answer
  */
@@ -25,6 +25,9 @@ final class Survey<T> {
 
     private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
+    /** The pause after a first failure. It doubles with each further one, up to the usual pause. */
+    private static final Duration AFTER_A_FAILURE = Duration.ofSeconds(10);
+
     private final Mono<T> question;
     private final Duration pause;
     private final Clock clock;
@@ -35,6 +38,7 @@ final class Survey<T> {
     private @Nullable T answer;
     private @Nullable Instant answered;
     private @Nullable Throwable failure;
+    private Duration pauseAfterFailure = AFTER_A_FAILURE;
 
     /**
      * The current knowledge.
@@ -95,8 +99,10 @@ final class Survey<T> {
     }
 
     private synchronized void failed(Throwable why) {
+        Duration wanted = failure == null ? AFTER_A_FAILURE : pauseAfterFailure.multipliedBy(2);
+        pauseAfterFailure = wanted.compareTo(pause) < 0 ? wanted : pause;
         failure = why;
-        ended(clock.instant().plus(pause));
+        ended(clock.instant().plus(pauseAfterFailure));
     }
 
     private void ended(Instant again) {

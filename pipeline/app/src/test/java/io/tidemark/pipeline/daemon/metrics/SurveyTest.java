@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -16,6 +18,9 @@ import reactor.test.publisher.PublisherProbe;
 
 /** If a repository hangs or fails, only its own figures may suffer. */
 final class SurveyTest {
+    private static final Mono<String> AWAY = Mono.error(() -> new IllegalStateException("store away"));
+    private static final Mono<String> BACK = Mono.just("back");
+
     private final TestClock clock = new TestClock();
     private final Queue<Mono<String>> answers = new ArrayDeque<>();
     private final Survey<String> survey = new Survey<>(Mono.defer(answers::remove), Duration.ofMinutes(5), clock);
@@ -61,13 +66,41 @@ final class SurveyTest {
     @Test
     void failure_leavesTheLastAnswerWithItsAge() {
         answers.add(Mono.just("first"));
-        answers.add(Mono.error(new IllegalStateException("store away")));
+        answers.add(AWAY);
 
         survey.askIfDue();
         clock.pass(Duration.ofMinutes(5));
         survey.askIfDue();
 
         assertThat(survey.last()).isEqualTo(new Survey.Answer<>("first", Standings.NOW, "store away"));
+    }
+
+    /** The service may start before the network does. A bucket must not count as unreadable for minutes because of that. */
+    @Test
+    void failedQuestion_isRepeatedSoon_andThenLessOften() {
+        assertThat(pausesBefore(AWAY, AWAY, AWAY, AWAY, AWAY, AWAY, AWAY, AWAY))
+                .containsExactly(0, 10, 20, 40, 80, 160, 300, 300);
+    }
+
+    @Test
+    void answerAfterFailures_endsTheProblem_andTheNextFailureIsRepeatedSoonAgain() {
+        assertThat(pausesBefore(AWAY, AWAY, BACK, AWAY, BACK)).containsExactly(0, 10, 20, 300, 10);
+        assertThat(survey.last().problem()).isNull();
+    }
+
+    /** Returns how many seconds have passed before the question that gets each of these results. */
+    private List<Integer> pausesBefore(Mono<?>... results) {
+        List<Integer> pauses = new ArrayList<>();
+        for (Mono<?> result : results) {
+            answers.add(result.cast(String.class));
+            int seconds = 0;
+            for (survey.askIfDue(); !answers.isEmpty() && seconds < 1000; survey.askIfDue()) {
+                clock.pass(Duration.ofSeconds(1));
+                seconds++;
+            }
+            pauses.add(seconds);
+        }
+        return pauses;
     }
 
     @Test
