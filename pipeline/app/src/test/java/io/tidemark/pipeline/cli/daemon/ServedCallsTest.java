@@ -274,7 +274,10 @@ final class ServedCallsTest {
 
     @Test
     void signatureOfAzure_thatIsReplacedInItsFile_isUsedWithoutARestart() throws IOException {
-        try (ScriptedHttp azure = new ScriptedHttp(call -> ScriptedHttp.Reply.of(403, ""))) {
+        // A repository is opened with two requests at once, so only the answer tells which signature has counted.
+        Map<String, Integer> answers = Map.of("expired", 403, "renewed", 400);
+        try (ScriptedHttp azure =
+                new ScriptedHttp(call -> ScriptedHttp.Reply.of(answers.getOrDefault(call.parameter("sig"), 500), ""))) {
             Path secret = Files.createFile(
                     directory.resolve("azure.sas"),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -288,12 +291,12 @@ final class ServedCallsTest {
             Site daemons = site();
             RepositorySettings repository =
                     daemons.configuration().repositories(List.of()).get(0);
-            for (String signature : List.of("sv=1&sig=expired", "sv=1&sig=renewed")) {
-                Files.writeString(secret, signature);
+            for (String signature : List.of("expired", "renewed")) {
+                Files.writeString(secret, "sv=1&sig=" + signature);
                 assertThatThrownBy(() -> daemons.open(daemons.configuration().cluster(null), repository)
                                 .block(LONG))
-                        .hasMessageContaining("403");
-                assertThat(azure.calls()).last().asString().endsWith(signature);
+                        .hasMessageContaining(" " + answers.get(signature));
+                assertThat(azure.calls()).anyMatch(call -> call.endsWith("sv=1&sig=" + signature));
             }
         }
     }
