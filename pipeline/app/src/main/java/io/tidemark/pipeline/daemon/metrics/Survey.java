@@ -99,7 +99,7 @@ final class Survey<T> {
     }
 
     private synchronized void failed(Throwable why) {
-        Duration wanted = failure == null ? AFTER_A_FAILURE : pauseAfterFailure.multipliedBy(2);
+        Duration wanted = failure == null ? AFTER_A_FAILURE : pauseAfterFailure.plus(pauseAfterFailure);
         pauseAfterFailure = wanted.compareTo(pause) < 0 ? wanted : pause;
         failure = why;
         ended(clock.instant().plus(pauseAfterFailure));
