@@ -3,6 +3,7 @@
  * Start with {@link io.tidemark.pipeline.failure.TidemarkException}, whose subclasses are all here; {@link
  * io.tidemark.pipeline.failure.FailureKind} decides the exit code. {@link io.tidemark.pipeline.failure.SystemWords} turns errors of the
  * operating system into words for people. A {@link io.tidemark.pipeline.failure.Detour} is no failure, and stays inside Tidemark.
+ * {@link io.tidemark.pipeline.failure.DoublingPause} says how long to wait before the next try.
  * Source: docs/reference/exit-codes.md.
  */
 @NullMarked

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.daemon.lag;
 
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.DoublingPause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -17,8 +18,7 @@ import reactor.core.scheduler.Scheduler;
  * it tries again after a pause, which doubles each time. Archiving never waits for it.
  */
 final class Follower implements Disposable {
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+    private static final DoublingPause PAUSE = new DoublingPause(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     private final String repository;
     private final Function<List<String>, Mono<List<String>>> copying;
@@ -29,7 +29,7 @@ final class Follower implements Disposable {
     /** Prefixes of the WAL in which something may be missing. */
     private final Set<String> parts = new TreeSet<>();
 
-    private Duration pause = FIRST_PAUSE;
+    private int failuresInARow;
     private boolean busy;
 
     /**
@@ -87,8 +87,8 @@ final class Follower implements Disposable {
         boolean wasBehind;
         boolean more;
         synchronized (this) {
-            wasBehind = !pause.equals(FIRST_PAUSE);
-            pause = FIRST_PAUSE;
+            wasBehind = failuresInARow > 0;
+            failuresInARow = 0;
             more = !parts.isEmpty();
             busy = more;
         }
@@ -104,9 +104,8 @@ final class Follower implements Disposable {
         Duration wait;
         synchronized (this) {
             parts.addAll(wanted);
-            wait = pause;
-            Duration longer = pause.plus(pause);
-            pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+            failuresInARow++;
+            wait = PAUSE.after(failuresInARow);
         }
         events.report(Event.of(FollowerEvent.BEHIND)
                 .with("repository", repository)

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.failure.DoublingPause;
 import io.tidemark.pipeline.failure.SystemWords;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,7 +39,7 @@ final class Survey<T> {
     private @Nullable T answer;
     private @Nullable Instant answered;
     private @Nullable Throwable failure;
-    private Duration pauseAfterFailure = AFTER_A_FAILURE;
+    private int failuresInARow;
 
     /**
      * The current knowledge.
@@ -94,15 +95,15 @@ final class Survey<T> {
         long took = asked == null ? 0 : Duration.between(asked, now).toNanos();
         answer = found;
         failure = null;
+        failuresInARow = 0;
         answered = now;
         ended(now.plusNanos(Math.max(pause.toNanos(), Math.min(took * SHARE, LONGEST_PAUSE.toNanos()))));
     }
 
     private synchronized void failed(Throwable why) {
-        Duration wanted = failure == null ? AFTER_A_FAILURE : pauseAfterFailure.plus(pauseAfterFailure);
-        pauseAfterFailure = wanted.compareTo(pause) < 0 ? wanted : pause;
         failure = why;
-        ended(clock.instant().plus(pauseAfterFailure));
+        failuresInARow++;
+        ended(clock.instant().plus(new DoublingPause(AFTER_A_FAILURE, pause).after(failuresInARow)));
     }
 
     private void ended(Instant again) {

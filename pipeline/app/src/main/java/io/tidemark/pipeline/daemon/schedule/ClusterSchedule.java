@@ -9,6 +9,7 @@ import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.Busy;
+import io.tidemark.pipeline.failure.DoublingPause;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,10 +23,7 @@ import reactor.core.Disposables;
  * The schedule of one job of one cluster. It starts one run at a time, and tries again after a failure. May be called from any thread.
  */
 final class ClusterSchedule {
-    /** The pause after the first failure. It doubles with each further one. */
-    private static final int FIRST_PAUSE_MINUTES = 5;
-
-    private static final int LONGEST_PAUSE_MINUTES = 60;
+    private static final DoublingPause AFTER_A_FAILURE = new DoublingPause(Duration.ofMinutes(5), Duration.ofHours(1));
     private static final Duration LOOK_AGAIN = Duration.ofMinutes(2);
 
     private final JobKind job;
@@ -185,19 +183,19 @@ final class ClusterSchedule {
             events.report(Event.of(ScheduleEvent.ELSEWHERE).because(why));
             return;
         }
-        int pause;
+        Duration pause;
         synchronized (this) {
             failures++;
-            pause = Math.min(LONGEST_PAUSE_MINUTES, FIRST_PAUSE_MINUTES << Math.min(failuresInARow, 10));
             failuresInARow++;
+            pause = AFTER_A_FAILURE.after(failuresInARow);
             waitingSince = null;
-            notBefore = clock.instant().plus(Duration.ofMinutes(pause));
+            notBefore = clock.instant().plus(pause);
             lastFailure = Standing.Fault.of(clock.instant(), why);
         }
         Event event = job.isBackup()
                 ? Event.of(ScheduleEvent.FAILED)
                 : Event.of(ScheduleEvent.JOB_FAILED).with("job", job.command());
-        events.report(event.with("again", "in " + pause + " min").because(why));
+        events.report(event.with("again", "in " + pause.toMinutes() + " min").because(why));
     }
 
     /** Cancels a running job. */
