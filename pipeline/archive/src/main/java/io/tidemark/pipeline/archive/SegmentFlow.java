@@ -101,9 +101,15 @@ final class SegmentFlow {
                     .transform(check::apply)
                     .transform(digest::apply)
                     .transform(compress::apply)
-                    .concatWith(attempt.metadata(metadata.single()))
+                    .concatWith(attempt.metadata(required(metadata)))
                     .transform(attempt::encrypt);
         });
+    }
+
+    /** Reactor's {@code single()} would also fail if the put is cancelled while the facts are made. */
+    private static Mono<Facts> required(Mono<Facts> facts) {
+        return facts.switchIfEmpty(
+                Mono.error(() -> new IllegalStateException("a segment has ended without its facts")));
     }
 
     private void reportUnusual(Segment segment, SegmentReport found) {

@@ -27,12 +27,17 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +47,10 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
+import reactor.util.context.Context;
 
 /**
  * The facts that archive-push finds in a segment are the same as those that are found later in a segment that was stored
@@ -127,13 +135,7 @@ final class InspectedPushTest {
                         Mono.fromRunnable(() -> slowHasBegun.emitEmpty(FAIL_FAST))
                                 .thenMany(Flux.<ByteBuf>never()))
                 .iterator();
-        SealedBody body = new SegmentFlow(
-                        bench.system, 0, "test", bench.clock, new Compress(1, bench.cpu), bench.events::add)
-                .in(
-                        new SegmentFlow.Segment(FIRST, Extent.WHOLE, new Node(bench.node), null, null, null),
-                        TimelineHistory.assumed(FIRST.timeline()),
-                        Flux.defer(readings::next),
-                        UnaryOperator.identity());
+        SealedBody body = body(bench.clock, bench.cpu, Flux.defer(readings::next));
 
         StepVerifier.create(Mono.firstWithSignal(
                         bench.repository("a", archive).objects().put(name, body),
@@ -145,6 +147,44 @@ final class InspectedPushTest {
                 .verify(Duration.ofSeconds(60));
 
         assertThat(told(archive, FIRST)).isEqualTo(read(FIRST, bytes, facts -> facts));
+    }
+
+    @Test
+    void pushThatIsCancelledWhileItsFactsAreMade_reportsNoLateFailure() {
+        bench.system = new SystemIdentifier(MadeWal.SYSTEM);
+        Sinks.Empty<Void> factsAreMade = Sinks.empty();
+        InstantSource time = () -> {
+            factsAreMade.emitEmpty(FAIL_FAST);
+            return Instant.EPOCH;
+        };
+        List<Throwable> late = new CopyOnWriteArrayList<>();
+        Scheduler thread = Schedulers.newSingle("compress");
+        try {
+            SealedBody body = body(time.withZone(ZoneOffset.UTC), thread, Bytes.cut(madeSegment(), 65_536));
+
+            StepVerifier.create(bench.repository("a", archive)
+                            .objects()
+                            .put(ObjectNames.segment(bench.system, FIRST), body)
+                            .takeUntilOther(factsAreMade.asMono())
+                            // This waits for the end of the step that has made the facts.
+                            .then(Mono.empty().subscribeOn(thread))
+                            .contextWrite(Context.of("reactor.onErrorDropped.local", (Consumer<Throwable>) late::add)))
+                    .expectComplete()
+                    .verify(Duration.ofSeconds(60));
+        } finally {
+            thread.dispose();
+        }
+
+        assertThat(late).isEmpty();
+    }
+
+    private SealedBody body(Clock clock, Scheduler cpu, Flux<ByteBuf> file) {
+        return new SegmentFlow(bench.system, 0, "test", clock, new Compress(1, cpu), bench.events::add)
+                .in(
+                        new SegmentFlow.Segment(FIRST, Extent.WHOLE, new Node(bench.node), null, null, null),
+                        TimelineHistory.assumed(FIRST.timeline()),
+                        file,
+                        UnaryOperator.identity());
     }
 
     @Test
