@@ -71,6 +71,9 @@ final class Accidents {
                         Duration.ofMinutes(3));
         assertThat(promoted.succeeded()).as(promoted.said()).isTrue();
         Cluster.awaitPromotion(production.session());
+        if (history.isHealthy()) {
+            history.archivePromotion(production.session());
+        }
         Writes.rows(history);
     }
 

@@ -242,6 +242,23 @@ final class FixedHistoriesTest {
         });
     }
 
+    /** With pg_tde, the principal key is at a KMIP server. The restored production is lost in the same way once more. */
+    @Test
+    void newPrimaryThatIsLostAtOnce_withABucketAndADaemon_costsNoArchivedCommit() throws Exception {
+        boolean encrypted = System.getProperty("tidemark.pg_tde") != null;
+        histories.run(
+                7,
+                new Layout(Layout.Wal.PLAIN, false, false, List.of("first"), false, true, 16, encrypted).withServers(),
+                history -> {
+                    if (encrypted) {
+                        Writes.rotateKey(history);
+                    }
+                    Standbys.loseNewPrimary(history);
+                    new Restores(history).copy(Target.latest(history));
+                    Standbys.loseNewPrimary(history);
+                });
+    }
+
     /** The new machine has none of the old directories. */
     @Test
     void tablespaceThatIsNewerThanTheBackup_comesBackWithoutItsDirectory_butNotOverOtherFiles() throws Exception {

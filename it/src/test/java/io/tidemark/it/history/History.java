@@ -190,6 +190,12 @@ final class History {
         ledger().archived(CommitLedger.timeline(session));
     }
 
+    /** Waits until a server that was just promoted has archived its history file and its {@code .partial} file. The archive then has every commit. */
+    void archivePromotion(Connection promoted) throws SQLException {
+        awaitArchiver(promoted);
+        ledger().archived(CommitLedger.timeline(promoted));
+    }
+
     /** Waits until all finished WAL files are archived. After failures the archiver sleeps, and a reload wakes it. */
     static void awaitArchiver(Connection session) throws SQLException {
         Cluster.await(session, """

@@ -54,6 +54,43 @@ final class Standbys {
         history.restart();
     }
 
+    /** The primary is lost, and so is the promoted standby, before it has archived a segment. Production comes back from the archive. */
+    static void loseNewPrimary(History history) throws Exception {
+        Production production = history.production();
+        PostgresServer standby = started(history);
+        promoteAndLose(history, standby);
+        CommitLedger.Commit last = history.ledger().head();
+        long timeline = history.ledger().archivedTimeline();
+
+        assertThat(Promises.of(history).windows().get(0).until())
+                .as("the end of the window")
+                .isEqualTo(last.time());
+        List<List<String>> targets = List.of(
+                List.of(),
+                List.of("--time", last.time().toString()),
+                List.of("--xid", last.xid()),
+                List.of("--timeline", Long.toString(last.timeline())));
+        new Restores(history).copy(new Target(history.oneOf(targets), List.of(last), timeline, any -> true));
+        new Restores(history).afterLostHost(Target.head(history, timeline));
+        history.archivePromotion(production.session());
+    }
+
+    /** Only the {@code .partial} file of this standby has the last commits of production afterwards. */
+    static void promoteAndLose(History history, PostgresServer standby) throws Exception {
+        try (Connection session = standby.connect()) {
+            Writes.rows(history);
+            History.awaitArchiver(history.production().session());
+            Writes.transaction(history, 5);
+            History.awaitArchiver(history.production().session());
+            catchUp(history, session);
+            history.production().crash();
+            Cluster.promote(session);
+            history.archivePromotion(session);
+            Cluster.execute(session, "CREATE TABLE never_archived ()");
+        }
+        history.production().destroy(standby);
+    }
+
     static PostgresServer started(History history) throws IOException, SQLException {
         // On one host, the standby cannot replay the creation of a tablespace: the directory is the primary's.
         Backups.online(history);

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A primary with a table of rows, and the steps of {@link PromotionTest}. The standbys have a configuration of their own, and reach the repository
@@ -34,6 +35,7 @@ final class FailoverLab implements AutoCloseable {
     private final Path link;
     private final List<Node> nodes = new ArrayList<>();
     private final Product ofStandbys;
+    private int made;
     private boolean isFrozen;
 
     FailoverLab(Cluster cluster) throws IOException, SQLException {
@@ -74,7 +76,7 @@ final class FailoverLab implements AutoCloseable {
 
     /** Returns a standby that streams. Its archive-get has these words after {@code %f %p}. */
     Node standby(String words) throws IOException, SQLException {
-        Node node = start(cluster.restore("standby" + nodes.size(), "--standby"), words);
+        Node node = start(cluster.restore("standby" + made++, "--standby"), words);
         node.standby.follow(primary);
         return node;
     }
@@ -104,6 +106,31 @@ final class FailoverLab implements AutoCloseable {
         archive();
         primary.stopAtOnce();
         return node;
+    }
+
+    /** Returns the objects of the repository whose names contain this text. */
+    List<Path> objects(String text) throws IOException {
+        try (Stream<Path> files = Files.walk(cluster.repository("local"))) {
+            return files.filter(file -> Files.isRegularFile(file)
+                            && file.toString().contains("/wal/")
+                            && file.getFileName().toString().contains(text))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Promotes a standby, lets it archive its history file and its {@code .partial} file, and loses it with one more row. */
+    void promoteAndLose(Node node, int rows) throws SQLException {
+        node.promote(0);
+        node.isPrimaryWith(rows);
+        node.awaitArchiver();
+        node.standby.sql("INSERT INTO t VALUES (1)");
+        lose(node);
+    }
+
+    void lose(Node node) {
+        node.server().stopAtOnce();
+        nodes.remove(node);
     }
 
     void storeAway() throws IOException {
@@ -194,6 +221,12 @@ final class FailoverLab implements AutoCloseable {
         void pause() throws SQLException {
             standby.sql("SELECT pg_wal_replay_pause()");
             standby.await("SELECT pg_get_wal_replay_pause_state() = 'paused'", "it has paused");
+        }
+
+        void awaitArchiver() throws SQLException {
+            standby.await(
+                    "SELECT count(*) = 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'",
+                    "no WAL file waits to be archived");
         }
 
         void awaitReceipt() throws SQLException {

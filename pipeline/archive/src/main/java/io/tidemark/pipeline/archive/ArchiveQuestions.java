@@ -5,10 +5,12 @@ import static io.tidemark.sinks.SideBySide.sideBySide;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
+import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,9 +60,7 @@ record ArchiveQuestions(
                         .ifKept(opened -> search(opened, request, target).deliverIfOrdinary())
                         .switchIfEmpty(repository.use(opened -> {
                             RepositorySearch search = search(opened, request, target);
-                            return search.run(signs)
-                                    .doOnNext(answer -> search.unfinished()
-                                            .ifPresent(cover -> unfinished.offer(repository, cover)));
+                            return search.run(signs, beginning -> unfinished.offer(repository, beginning));
                         })));
     }
 
@@ -72,7 +72,12 @@ record ArchiveQuestions(
     }
 
     RepositorySearch search(Repository repository, FetchRequest request, Function<FoundFile, Mono<Void>> target) {
-        return new RepositorySearch(repository, origin, server, request, target, files, events);
+        return new RepositorySearch(repository, decrypting(repository), origin, request, target, files, events);
+    }
+
+    /** Returns a repository's objects, with the server's keys for the segments that pg_tde still encrypts. */
+    SealedObjects decrypting(Repository repository) {
+        return repository.objects().with(new SegmentDecryption(server::principals));
     }
 
     /** Returns the repositories whose doubts count for a standby. If it asks only optional ones, they stand for the required ones. */

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
@@ -13,6 +12,7 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.DurableFile;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.stage.DurableFile.Synchronising;
@@ -30,7 +30,6 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -140,30 +139,16 @@ final class Delivery {
                 : Zeros.WRITTEN;
     }
 
-    /** Gives zeros from where the server's timeline has left that of the segment. The object is still read to its end, which proves its bytes. */
+    /** Gives zeros from where the server's timeline has left that of the segment. */
     private Flux<ByteBuf> cutAtBranchPoint(Flux<ByteBuf> wal, FetchRequest request) {
         return branchPoint(request)
-                .map(end -> Flux.defer(() -> {
-                    Lsn start = request.file().segment().orElseThrow().start(origin.segmentSize());
-                    AtomicLong left = new AtomicLong(end.distanceFrom(start));
-                    return wal.map(bytes -> keeping(bytes, left.getAndAdd(-bytes.readableBytes())));
-                }))
+                .map(end -> Buffers.withZerosAfter(
+                        end.distanceFrom(request.file().segment().orElseThrow().start(origin.segmentSize())), wal))
                 .orElse(wal);
     }
 
     private Optional<Lsn> branchPoint(FetchRequest request) {
         return request.branchPoints().endIn(request.file(), origin.segmentSize());
-    }
-
-    /** @param bytes given, and perhaps shared, so they are not changed */
-    private static ByteBuf keeping(ByteBuf bytes, long count) {
-        if (count >= bytes.readableBytes()) {
-            return bytes;
-        }
-        byte[] cut = new byte[bytes.readableBytes()];
-        bytes.getBytes(bytes.readerIndex(), cut, 0, (int) Math.max(0, count));
-        bytes.release();
-        return Unpooled.wrappedBuffer(cut);
     }
 
     private Mono<Void> reported(FoundFile found, FetchRequest request) {

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.Beginning;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectName;
 import java.util.function.Supplier;
@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
  * @param object that holds the file
  * @param plaintext the file's bytes, given; they are proved to be right only when the flux has completed
  * @param history of the file's timeline
- * @param writtenEnd where the WAL ends in a segment that was streamed; null for other files
+ * @param writtenEnd where the WAL ends in an unfinished segment; null for other files
  */
 record FoundFile(
         String repository,
@@ -33,15 +33,16 @@ record FoundFile(
         this(repository, object, plaintext, history, null);
     }
 
-    /** Returns a segment that is put together from streamed pieces. */
-    static FoundFile streamed(Repository repository, SystemIdentifier system, StreamedSegments.Cover cover) {
+    /** Returns a segment of which the repository has only the beginning. */
+    static FoundFile unfinished(
+            String repository, SealedObjects objects, SystemIdentifier system, Beginning beginning) {
         return new FoundFile(
-                repository.name(),
-                cover.last().objectName(),
-                () -> new StreamedSegments(repository.objects(), system).content(cover),
+                repository,
+                beginning.object(),
+                () -> beginning.content(objects),
                 Mono.defer(() -> StoredHistory.orNone(
-                        repository.objects(), system, cover.segment().timeline())),
-                cover.end());
+                        objects, system, beginning.segment().timeline())),
+                beginning.end());
     }
 
     /** Returns the same file with another way to its bytes. */

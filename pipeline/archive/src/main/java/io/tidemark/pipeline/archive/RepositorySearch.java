@@ -3,11 +3,15 @@ package io.tidemark.pipeline.archive;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.Beginning;
+import io.tidemark.pipeline.catalog.segments.PartialSegments;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.segments.WalFileReader;
@@ -16,13 +20,14 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
-import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,21 +48,24 @@ final class RepositorySearch implements WalFileReader.Receiver {
     private final Origin origin;
     private final FetchRequest request;
     private final Function<FoundFile, Mono<Void>> delivery;
-    private final ServerKeys server;
+    private final SealedObjects decrypting;
     private final Scheduler files;
     private final EventLog events;
 
     /** What the streamed pieces hold of the segment; null until they were listed. */
     private volatile StreamedSegments.@Nullable Cover streamed;
 
+    /** The other objects with the file's name; none until they were listed. */
+    private volatile List<ObjectName> others = List.of();
+
     /**
-     * @param server whose keys decrypt segments that are stored as they were found
+     * @param decrypting its objects, with keys for the segments that pg_tde still encrypts
      * @param delivery brings a file that was found to its destination. If it fails, it has left nothing there
      */
     RepositorySearch(
             Repository repository,
+            SealedObjects decrypting,
             Origin origin,
-            ServerKeys server,
             FetchRequest request,
             Function<FoundFile, Mono<Void>> delivery,
             Scheduler files,
@@ -67,27 +75,55 @@ final class RepositorySearch implements WalFileReader.Receiver {
         this.origin = origin;
         this.request = request;
         this.delivery = delivery;
-        this.server = server;
+        this.decrypting = decrypting;
         this.events = events;
     }
 
     /**
      * Returns whether the file was found, is absent, or is missing although later files are there. Fails if the repository
      * cannot be read, or if the file is damaged there.
+     *
+     * @param unfinished gets each beginning of the segment, if the repository has nothing else of it
      */
-    Mono<Answer> run(AbsenceProof.Signs signs) {
+    Mono<Answer> run(AbsenceProof.Signs signs, Consumer<Beginning> unfinished) {
         return deliverIfFound()
                 .switchIfEmpty(Mono.defer(
                         () -> new AbsenceProof(repository, origin.system(), origin.segmentSize(), request, streamed)
                                 .run(signs)))
                 .flatMap(answer -> answer instanceof Answer.InDoubt
                         ? deliverInherited().defaultIfEmpty(answer)
-                        : Mono.just(answer));
+                        : Mono.just(answer))
+                .delayUntil(answer -> beginnings(answer).doOnNext(unfinished));
     }
 
-    /** Returns the beginning of the segment, if the search has found that in streamed pieces and nothing else. */
-    Optional<StreamedSegments.Cover> unfinished() {
-        return Optional.ofNullable(streamed).filter(cover -> !cover.pieces().isEmpty() && !cover.isWhole());
+    /** A {@code .partial} file stands only for a segment that is absent, so that it hides no gap. */
+    private Flux<Beginning> beginnings(Answer answer) {
+        StreamedSegments.Cover cover = streamed;
+        if (cover == null || cover.isWhole()) {
+            return Flux.empty();
+        }
+        return Flux.<Beginning>just(cover)
+                .filter(any -> !cover.pieces().isEmpty())
+                .concatWith(answer instanceof Answer.Absent ? partial(cover.segment(), cover.end()) : Mono.empty());
+    }
+
+    /** The server's own history file wins, because the repository may have several of one number. */
+    private Mono<PartialSegments.Cut> partial(WalSegmentName segment, Lsn streamedEnd) {
+        Mono<TimelineHistory> history = Mono.fromCallable(() -> LocalHistories.in(origin.directory())
+                        .sound(segment.timeline())
+                        .filter(own -> !own.ancestors().isEmpty())
+                        .orElse(null))
+                .subscribeOn(files)
+                .switchIfEmpty(StoredHistory.orNone(decrypting, origin.system(), segment.timeline()));
+        PartialSegments partials = new PartialSegments(decrypting, origin.system(), origin.segmentSize());
+        return partials.find(segment, history, Flux.fromIterable(others))
+                .filter(source -> source.branch().isAfter(streamedEnd))
+                .flatMap(source -> partials.read(source).filter(source::isServedBy));
+    }
+
+    @Override
+    public void listed(List<ObjectName> names) {
+        others = names;
     }
 
     private Mono<Answer> deliverInherited() {
@@ -135,12 +171,7 @@ final class RepositorySearch implements WalFileReader.Receiver {
     }
 
     private WalFileReader reader() {
-        return new WalFileReader(
-                repository.objects().with(new SegmentDecryption(server::principals)),
-                origin.system(),
-                origin.segmentSize(),
-                request.file(),
-                this);
+        return new WalFileReader(decrypting, origin.system(), origin.segmentSize(), request.file(), this);
     }
 
     /** Empty if the file is missing. */
@@ -162,7 +193,7 @@ final class RepositorySearch implements WalFileReader.Receiver {
 
     /** Only pieces that cover the whole segment are delivered. A file that a restore has provided wins, because PostgreSQL archives only that one. */
     @Override
-    public Mono<StreamedSegments.Cover> pieces(WalSegmentName segment, Throwable failure) {
+    public Mono<StreamedSegments.Cover> instead(WalSegmentName segment, Throwable failure) {
         return new StreamedSegments(repository.objects(), origin.system())
                 .cover(segment, origin.segmentSize())
                 .doOnNext(cover -> streamed = cover)

@@ -84,13 +84,13 @@ final class StandbyCall {
         if (whole instanceof Answer.Found) {
             return DivergedLeader.takesBack(origin, request, questions.events()) ? ABSENT : whole;
         }
-        Stage stage = whole instanceof Answer.InDoubt || round.streamedEnd().isPresent() ? stage() : null;
+        Stage stage = whole instanceof Answer.InDoubt || round.unfinishedEnd().isPresent() ? stage() : null;
         Answer part = request.file() instanceof WalFileName.Segment segment
-                        && round.streamedEnd().isPresent()
+                        && round.unfinishedEnd().isPresent()
                         && wantsUnfinished(stage)
                 ? round.unfinished(segment.name())
                 : ABSENT;
-        Lsn delivered = part instanceof Answer.Found ? round.streamedEnd().orElseThrow() : Lsn.INVALID;
+        Lsn delivered = part instanceof Answer.Found ? round.unfinishedEnd().orElseThrow() : Lsn.INVALID;
         Answer worse = whole instanceof Answer.InDoubt ? whole : part;
         if (worse instanceof Answer.InDoubt doubt
                 && stage != null

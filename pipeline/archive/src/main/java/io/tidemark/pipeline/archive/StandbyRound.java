@@ -87,7 +87,7 @@ final class StandbyRound {
     }
 
     /** Returns how far the beginning reaches that {@link #complete} has seen; empty if there was none. */
-    Optional<Lsn> streamedEnd() {
+    Optional<Lsn> unfinishedEnd() {
         return unfinished.end();
     }
 

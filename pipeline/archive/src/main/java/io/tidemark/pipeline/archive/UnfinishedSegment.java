@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.segments.Beginning;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.WrittenEnd;
@@ -21,7 +22,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Delivers the last segment of a timeline, of which streamed pieces hold only the beginning. Recovery ends in such a segment, so
+ * Delivers the last segment of a timeline, of which streamed pieces or a {@code .partial} file hold only the beginning. Recovery ends in such a segment, so
  * this is tried only after every repository was asked for the complete segment. The longest beginning wins, and
  * that may be the server's own file in pg_wal, which PostgreSQL reads after it has heard "absent". For one round of questions.
  */
@@ -31,7 +32,7 @@ final class UnfinishedSegment {
     private final OwnWal ownWal;
     private final Queue<Offer> offers = new ConcurrentLinkedQueue<>();
 
-    private record Offer(ConfiguredRepository repository, StreamedSegments.Cover cover) {}
+    private record Offer(ConfiguredRepository repository, Beginning beginning) {}
 
     UnfinishedSegment(ArchiveQuestions questions, OwnWal ownWal) {
         this.origin = questions.origin();
@@ -40,13 +41,13 @@ final class UnfinishedSegment {
     }
 
     /** May be called from any thread. */
-    void offer(ConfiguredRepository repository, StreamedSegments.Cover cover) {
-        offers.add(new Offer(repository, cover));
+    void offer(ConfiguredRepository repository, Beginning beginning) {
+        offers.add(new Offer(repository, beginning));
     }
 
     /** Returns how far the longest beginning reaches. */
     Optional<Lsn> end() {
-        return best().map(offer -> offer.cover().end());
+        return best().map(offer -> offer.beginning().end());
     }
 
     /** Returns the repository with the longest beginning, or the first one if none has any. */
@@ -60,7 +61,8 @@ final class UnfinishedSegment {
     }
 
     private Optional<Offer> best() {
-        return offers.stream().max(Comparator.comparing(offer -> offer.cover().end()));
+        return offers.stream()
+                .max(Comparator.comparing(offer -> offer.beginning().end()));
     }
 
     /** Emits the answer for PostgreSQL, which is a doubt if anything fails. Empty if it stays "absent". */
@@ -84,9 +86,9 @@ final class UnfinishedSegment {
         if (best == null && needed.equals(start)) {
             return Mono.empty();
         }
-        Lsn streamed = best == null ? start : best.cover().end();
+        Lsn stored = best == null ? start : best.beginning().end();
         return ownWal.end(segment).publishOn(questions.files()).flatMap(own -> {
-            if (own.isBefore(needed) && streamed.isBefore(needed)) {
+            if (own.isBefore(needed) && stored.isBefore(needed)) {
                 if (own.equals(Lsn.INVALID) && request.branchPoints().isInherited(segment.timeline(), needed)) {
                     // PostgreSQL asks for the segment of the parent timeline next, which must then have this WAL.
                     return Mono.empty();
@@ -95,18 +97,18 @@ final class UnfinishedSegment {
                         source().name(),
                         Answer.Doubt.WRONG,
                         new IntegrityFailed(
-                                "the WAL of " + segment + " ends at " + streamed
+                                "the WAL of " + segment + " ends at " + stored
                                         + ", but the restore that wrote --streamed " + needed + " needs it up to there",
                                 "WAL was deleted since the restore: does another repository have it?")));
             }
-            return best != null && own.isBefore(streamed) ? deliver(best, own, delivery) : Mono.empty();
+            return best != null && own.isBefore(stored) ? deliver(best, own, delivery) : Mono.empty();
         });
     }
 
     /** Blocks for a moment. */
     private Mono<Answer> deliver(Offer offer, Lsn own, Function<FoundFile, Mono<Void>> delivery) {
         String name = offer.repository().name();
-        StreamedSegments.Cover cover = offer.cover();
+        Beginning beginning = offer.beginning();
         boolean isStandby = origin.isStandby();
         // A standby asks again and again, so it reads only the new pieces.
         // WAL that is rewritten must not pass that step twice.
@@ -114,8 +116,8 @@ final class UnfinishedSegment {
                 ? own.alignedDown(WalPageHeader.PAGE_BYTES)
                 : Lsn.INVALID;
         return offer.repository()
-                .use(opened -> Mono.just(continued(opened, cover, kept))
-                        .filterWhen(found -> isStandby ? addsARecord(found, cover, own) : Mono.just(true))
+                .use(opened -> Mono.just(continued(opened, beginning, kept))
+                        .filterWhen(found -> isStandby ? addsARecord(found, beginning, own) : Mono.just(true))
                         .flatMap(found -> delivery.apply(found).<Answer>thenReturn(new Answer.Found(name))))
                 .timeout(questions.deadline(), questions.files())
                 // The segment may have been archived meanwhile, so the repositories are asked again.
@@ -124,12 +126,13 @@ final class UnfinishedSegment {
     }
 
     /** Returns the segment with the server's own WAL up to a position, and the pieces from there on. */
-    private FoundFile continued(Repository repository, StreamedSegments.Cover cover, Lsn kept) {
-        FoundFile streamed = FoundFile.streamed(repository, origin.system(), cover);
-        Lsn start = cover.segment().start(cover.size());
-        return !kept.isAfter(start)
-                ? streamed
-                : streamed.with(() -> first(kept.distanceFrom(start), ownWal.plaintext(cover.segment()))
+    private FoundFile continued(Repository repository, Beginning beginning, Lsn kept) {
+        FoundFile found =
+                FoundFile.unfinished(repository.name(), questions.decrypting(repository), origin.system(), beginning);
+        Lsn start = beginning.segment().start(beginning.size());
+        return !kept.isAfter(start) || !(beginning instanceof StreamedSegments.Cover cover)
+                ? found
+                : found.with(() -> first(kept.distanceFrom(start), ownWal.plaintext(cover.segment()))
                         .concatWith(new StreamedSegments(repository.objects(), origin.system()).content(cover, kept)));
     }
 
@@ -151,10 +154,10 @@ final class UnfinishedSegment {
      * If both end in the same unfinished record, the standby may have received more of it. It counts on those bytes when it streams again, so its
      * file must stay.
      */
-    private static Mono<Boolean> addsARecord(FoundFile found, StreamedSegments.Cover cover, Lsn own) {
-        return !own.isAfter(cover.segment().start(cover.size()))
+    private static Mono<Boolean> addsARecord(FoundFile found, Beginning beginning, Lsn own) {
+        return !own.isAfter(beginning.segment().start(beginning.size()))
                 ? Mono.just(true)
-                : WrittenEnd.ofRecords(cover.segment(), found.plaintext().get())
+                : WrittenEnd.ofRecords(beginning.segment(), found.plaintext().get())
                         .map(end -> !end.isValid() || end.isAfter(own));
     }
 }

@@ -40,7 +40,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@link Delivery} writes the file, while it arrives, to the place that PostgreSQL has named. A server with pg_tde gets it
  * encrypted.
  * <li>If the file is not found, {@link AbsenceProof} looks for signs that it should be there.
- *   <li>If it is absent everywhere, {@link UnfinishedSegment} delivers what was streamed of it.
+ *   <li>If it is absent everywhere, {@link UnfinishedSegment} delivers its beginning, from streamed pieces or a {@code .partial} file.
  * </ol>
  *
  * <p>PostgreSQL ends its recovery when it hears that a file is absent. So the answer is {@link Answer.Absent} only if all

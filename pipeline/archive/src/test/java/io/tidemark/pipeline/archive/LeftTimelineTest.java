@@ -102,12 +102,9 @@ final class LeftTimelineTest {
         assertThat(read(store.names().get(0))).isEqualTo(content);
     }
 
-    /**
-     * Recovery reads the first segment of the new timeline instead, which begins with a copy of this one. A standby must not
-     * wait for this one.
-     */
+    /** No record of this file can be replayed. {@link PartialFetchTest} has files whose records can. */
     @Test
-    void archiveGet_ofALastSegmentThatIsThereAsPartial_isAbsent() throws IOException {
+    void archiveGet_ofALastSegmentWhosePartialFileHasNoRecord_isAbsent() throws IOException {
         bench.offer("00000002.history", LEFT_INSIDE);
         bench.offer(SEGMENT, unfinished);
         done(bench.push("00000002.history"));

@@ -2,6 +2,8 @@ package io.tidemark.pipeline.wal;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +134,13 @@ public record TimelineHistory(TimelineId timeline, List<Ancestor> ancestors) {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the segment in which the timeline begins; empty for one without ancestors. */
+    public Optional<WalSegmentName> firstSegment(WalSegmentSize size) {
+        return ancestors.stream()
+                .reduce((older, newer) -> newer)
+                .map(parent -> WalSegmentName.of(timeline, parent.end(), size));
     }
 
     /** Returns where an ancestor was left; empty if the timeline is not an ancestor. */

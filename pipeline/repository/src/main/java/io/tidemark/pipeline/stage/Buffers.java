@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -69,6 +70,28 @@ public final class Buffers {
         public void close() {
             passing.release();
         }
+    }
+
+    /**
+     * Returns the same number of bytes, given, with zeros after the first ones. The content is still read to its end, which proves it.
+     *
+     * @param content given, and perhaps shared, so its bytes are not changed
+     */
+    public static Flux<ByteBuf> withZerosAfter(long kept, Flux<ByteBuf> content) {
+        return Flux.defer(() -> {
+            AtomicLong left = new AtomicLong(kept);
+            return content.map(bytes -> keeping(bytes, left.getAndAdd(-bytes.readableBytes())));
+        });
+    }
+
+    private static ByteBuf keeping(ByteBuf bytes, long count) {
+        if (count >= bytes.readableBytes()) {
+            return bytes;
+        }
+        byte[] cut = new byte[bytes.readableBytes()];
+        bytes.getBytes(bytes.readerIndex(), cut, 0, (int) Math.max(0, count));
+        bytes.release();
+        return Unpooled.wrappedBuffer(cut);
     }
 
     /**

@@ -2,6 +2,8 @@ package io.tidemark.pipeline.archive.standby;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -11,6 +13,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.PartialSegments;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
@@ -44,6 +47,7 @@ public final class MissingCommits {
     private final WalSegmentSize size;
     private final Lsn position;
     private final Map<TimelineId, Lsn> ends = new TreeMap<>();
+    private final Map<TimelineId, Lsn> streamedEnds = new TreeMap<>();
     private volatile Lsn reach = Lsn.INVALID;
     private int segmentsToCount;
     private long count;
@@ -69,15 +73,19 @@ public final class MissingCommits {
             }
             WalSegmentName first = WalSegmentName.of(leg.timeline(), position, size);
             String pieces = ObjectNames.streamPrefix(system) + leg.timeline() + "/";
-            Lsn end = await(store.list(pieces, pieces + first.start(size).hex16())
+            Lsn streamed = await(store.list(pieces, pieces + first.start(size).hex16())
                     .mapNotNull(object -> StreamedSegments.pieceOf(object.name()))
                     .map(piece -> piece.end())
-                    .concatWith(store.list(
-                                    ObjectNames.walPrefix(system, leg.timeline()), ObjectNames.runPrefix(system, first))
-                            .mapNotNull(object -> ObjectNames.archivedSegment(object.name()))
-                            .filter(name -> name.fits(size))
-                            .map(name -> name.end(size)))
                     .reduce(position, BinaryOperator.maxBy(Lsn::compareTo)));
+            Lsn end = await(store.list(
+                            ObjectNames.walPrefix(system, leg.timeline()), ObjectNames.runPrefix(system, first))
+                    .mapNotNull(object -> ObjectNames.parse(object.name()).orElse(null))
+                    .filter(name -> name.isArchivedSegment() || name.mayBePartial())
+                    .map(name -> requireNonNull(name.walSegment()))
+                    .filter(name -> name.fits(size))
+                    .map(name -> name.end(size))
+                    .reduce(streamed, BinaryOperator.maxBy(Lsn::compareTo)));
+            streamedEnds.put(leg.timeline(), streamed);
             if (end.isAfter(position)) {
                 reach = Collections.min(List.of(end, left));
                 ends.put(leg.timeline(), reach);
@@ -90,12 +98,17 @@ public final class MissingCommits {
     public Optional<Lack> read(SealedObjects objects, TimelinePath path) {
         Lsn from = position;
         for (Map.Entry<TimelineId, Lsn> leg : ends.entrySet()) {
-            Stretch stretch = new Stretch(objects, path, leg.getKey(), from, leg.getValue());
+            Lsn to = usableEnd(objects, leg.getKey(), leg.getValue());
+            Stretch stretch = new Stretch(objects, path, leg.getKey(), from, to);
             // A commit may begin in the segment before.
-            if (!stretch.readFrom(from) && count == 0 && !stretch.readFrom(from.plus(-size.bytes())) && count == 0) {
+            if (to.isAfter(from)
+                    && !stretch.readFrom(from)
+                    && count == 0
+                    && !stretch.readFrom(from.plus(-size.bytes()))
+                    && count == 0) {
                 throw new IntegrityFailed("the record at " + from + " was not found");
             }
-            from = leg.getValue();
+            from = Collections.max(List.of(from, to));
         }
         return count == 0
                 ? Optional.empty()
@@ -105,6 +118,21 @@ public final class MissingCommits {
                                 + (latest == null || !isCountComplete ? "" : ", up to " + latest),
                         reach,
                         latest));
+    }
+
+    /** The name of a {@code .partial} file does not say where its WAL ends. It counts up to the last branch point, which needs no key of pg_tde. */
+    private Lsn usableEnd(SealedObjects objects, TimelineId timeline, Lsn listed) {
+        WalSegmentName last = WalSegmentName.of(timeline, listed.plus(-1), size);
+        PartialSegments files = new PartialSegments(objects, system, size);
+        if (!listed.equals(last.end(size)) || !await(files.hasOnlyPartial(last))) {
+            return listed;
+        }
+        Lsn branch = awaitOptional(files.lastBranchPoint(timeline))
+                .orElseThrow(() -> PartialSegments.withoutBranchPoint(last));
+        return Collections.max(List.of(
+                Collections.min(List.of(branch, listed)),
+                last.start(size),
+                streamedEnds.getOrDefault(timeline, position)));
     }
 
     /** Returns the lack for a search that has failed, with the WAL that it has listed so far. May be called from any thread. */
@@ -134,7 +162,7 @@ public final class MissingCommits {
 
         /** Reads from the segment with this position on, and returns whether that was early enough to see the first record. */
         boolean readFrom(Lsn begin) {
-            StoredSegments stored = new StoredSegments(objects, system).withStreamed(size);
+            StoredSegments stored = new StoredSegments(objects, system).withUnfinished(size, path.history());
             WalReader reader = new WalReader(segment(begin), path.history(), this::add);
             for (Lsn at = begin.alignedDown(size.bytes()); at.isBefore(to); at = at.plus(size.bytes())) {
                 if (count > 0 && (--segmentsToCount <= 0 || reader.end().isPresent())) {

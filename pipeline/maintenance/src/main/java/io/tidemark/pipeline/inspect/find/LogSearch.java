@@ -100,6 +100,12 @@ public final class LogSearch {
     static LogSearch ofListed(ArchivedLog all, Inventory system, Timelines timelines) {
         SegmentRuns archived = system.segments().copy();
         archived.leaveOut(timelines.size());
+        // The model has read the .partial files that count.
+        timelines.wal().unfinished().forEach((segment, end) -> {
+            if (system.streamed().endIn(segment, timelines.size()).isBefore(end)) {
+                archived.add(segment, 0);
+            }
+        });
         ArchivedLog log = all.ofListed(timelines.wal()::contains);
         List<LogSpan> spans = log.spans(
                 archived.timelines().stream()

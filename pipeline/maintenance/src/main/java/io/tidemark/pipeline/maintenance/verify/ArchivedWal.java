@@ -168,7 +168,7 @@ final class ArchivedWal {
 
     /** Returns a segment as PostgreSQL reads it. */
     Flux<ByteBuf> content(WalSegmentName segment) {
-        return new StoredSegments(objects, system).withStreamed(size).content(segment, size, this::uses);
+        return new StoredSegments(objects, system).withUnfinished(size).content(segment, size, this::uses);
     }
 
     void uses(Facts facts) {

@@ -131,7 +131,9 @@ final class Healing {
 
     /** The source may have a segment in another form: decrypted, or still under pg_tde's encryption. */
     private static ObjectName formIn(Repository source, SystemIdentifier system, CatalogName object) {
-        WalSegmentName segment = object instanceof CatalogName.Rival ? null : object.walSegment();
+        WalSegmentName segment = object instanceof CatalogName.Rival || object instanceof CatalogName.Partial
+                ? null
+                : object.walSegment();
         return segment == null
                 ? object.objectName()
                 : await(new StoredSegments(source.objects(), system).find(segment))

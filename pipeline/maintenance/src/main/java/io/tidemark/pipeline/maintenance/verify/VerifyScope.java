@@ -156,6 +156,9 @@ final class VerifyScope implements AutoCloseable {
                     wal.units(isQuick() ? this::authenticated : stretch -> new WalVerification(wal, stretch).run()));
             units.addAll(new UnfinishedWal(objects, system, wal.size(), clock).units(this::isWanted));
         }
+        system.lastPartials().stream()
+                .filter(file -> isWanted(Objects.requireNonNull(file.walSegment())))
+                .forEach(file -> units.add(partial(file)));
         if (request.backup() == null && system.rivals() > 0) {
             awaitEach(
                     objects.list(ObjectNames.rivalPrefix(system.system())),
@@ -209,6 +212,17 @@ final class VerifyScope implements AutoCloseable {
             return Unit.Result.of(
                     object, failure == null ? null : completing.apply(Damage.of(object, failure, clock.instant())));
         });
+    }
+
+    /** The key is no name of WAL, because such an entry in the list of verified objects says that the whole segment was there. */
+    private Unit partial(CatalogName file) {
+        ObjectName key = ObjectName.of(file.objectName().value() + ".read");
+        return new Unit(
+                key,
+                ArchivedWal.sharedAs(file),
+                1,
+                0,
+                small(file, 0, damage -> damage).work());
     }
 
     private Unit history(TimelineId timeline) {

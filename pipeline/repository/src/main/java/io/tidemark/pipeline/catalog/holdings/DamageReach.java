@@ -134,6 +134,10 @@ final class DamageReach {
         if (one.object() instanceof CatalogName.History history) {
             return needed.has(history.timeline());
         }
+        if (one.object() instanceof CatalogName.Partial file) {
+            // It blocks no segment here: another server's file may be sound, and the model reads them all.
+            return needed.has(file.segment()) && system.lastPartials().contains(file);
+        }
         boolean isSegment = one.object().walSegment() != null;
         return one.wal().stream().anyMatch(span -> needed.has(span.last()) && (!isSegment || stopsReplay(one, span)));
     }

@@ -181,9 +181,13 @@ public final class Inventory {
 
     /** Does the same, with the segments of a later listing added, and with its streamed pieces in place of the earlier ones. */
     public Inventory through(
-            SealedObjects other, SegmentRuns archived, StreamedWal streamed, WalSegmentSize segmentSize) {
+            SealedObjects other,
+            SegmentRuns archived,
+            SegmentRuns mayBePartial,
+            StreamedWal streamed,
+            WalSegmentSize segmentSize) {
         Inventory later = through(other);
-        later.wal.value = wal.get().with(archived.names(segmentSize), streamed);
+        later.wal.value = wal.get().with(archived.names(segmentSize), mayBePartial.names(segmentSize), streamed);
         return later;
     }
 
@@ -217,6 +221,16 @@ public final class Inventory {
     /** Returns the segments to which any object belongs, also a partial segment or a backup history file. */
     public SegmentRuns namedSegments() {
         return wal.get().named;
+    }
+
+    /** Returns the segments that may be archived only as {@code .partial} files. */
+    public SegmentRuns mayBePartial() {
+        return wal.get().mayBePartial;
+    }
+
+    /** Returns the decrypted {@code .partial} files of which neither their own timeline nor a later one has a complete segment. */
+    public List<CatalogName> lastPartials() {
+        return wal.get().lastPartials();
     }
 
     private StoredWal listWal() {
@@ -427,12 +441,16 @@ public final class Inventory {
 
     /** Returns a new log of the listed WAL. */
     public ArchivedLog log(WalSegmentSize segmentSize) {
-        return log(new StoredSegments(objects, system).withStreamed(segmentSize), segmentSize);
+        return log(new StoredSegments(objects, system).withUnfinished(segmentSize), segmentSize);
     }
 
     /** Does the same with another reader of the segments. */
     public ArchivedLog log(StoredSegments reader, WalSegmentSize segmentSize) {
-        return new ArchivedLog(objects, reader, segmentSize, new ListedWal(segments(), streamed(), wal.get().versions));
+        return new ArchivedLog(
+                objects,
+                reader,
+                segmentSize,
+                new ListedWal(segments(), mayBePartial(), streamed(), wal.get().versions));
     }
 
     /** Returns the complete backups, also those that have expired and are not deleted yet. */

@@ -55,6 +55,12 @@ final class StoredWal {
     final SegmentRuns all;
 
     final SegmentRuns named = new SegmentRuns();
+    /** Segments that have no complete decrypted object, but a partial one, or one that pg_tde still encrypts. */
+    SegmentRuns mayBePartial = new SegmentRuns();
+
+    /** The decrypted {@code .partial} files. */
+    private final List<CatalogName> partials = new ArrayList<>();
+
     final SortedSet<TimelineId> histories = new TreeSet<>();
     StreamedWal streamed = new StreamedWal();
     WalVersions versions = new WalVersions();
@@ -112,6 +118,10 @@ final class StoredWal {
         } else if (name instanceof CatalogName.Partial) {
             count.partials++;
             lastPartial = segment;
+            partials.add(name);
+        }
+        if (segment != null && file.mayBePartial() && !normal.contains(segment)) {
+            mayBePartial.add(segment, 0);
         }
     }
 
@@ -137,6 +147,16 @@ final class StoredWal {
                 counts.putIfAbsent(part.segment().timeline(), new Counts());
             }
         }
+    }
+
+    List<CatalogName> lastPartials() {
+        return partials.stream()
+                .filter(file -> {
+                    WalSegmentName segment = requireNonNull(file.walSegment());
+                    return normal.timelines().tailSet(segment.timeline()).stream()
+                            .noneMatch(timeline -> normal.contains(segment.withTimeline(timeline)));
+                })
+                .toList();
     }
 
     int timelineCount() {
@@ -182,12 +202,14 @@ final class StoredWal {
     }
 
     /** Returns a copy with more segments and other pieces. The counts of each timeline stay as they were. */
-    StoredWal with(Stream<WalSegmentName> archived, StreamedWal pieces) {
+    StoredWal with(Stream<WalSegmentName> archived, Stream<WalSegmentName> perhapsPartial, StreamedWal pieces) {
         StoredWal later = new StoredWal(normal.copy(), all.copy());
         later.histories.addAll(histories);
         later.counts.putAll(counts);
         later.streamed = pieces;
         later.versions = versions;
+        later.mayBePartial = mayBePartial.copy();
+        perhapsPartial.forEach(segment -> later.mayBePartial.add(segment, 0));
         archived.forEach(segment -> {
             later.normal.add(segment, 0);
             later.all.add(segment, 0);

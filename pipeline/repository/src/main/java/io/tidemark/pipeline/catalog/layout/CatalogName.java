@@ -44,6 +44,11 @@ public sealed interface CatalogName {
         return original() instanceof Segment || original() instanceof AsFound;
     }
 
+    /** Returns whether the object may hold a {@code .partial} file. If pg_tde still encrypts it, only its metadata tells. */
+    default boolean mayBePartial() {
+        return original() instanceof Partial || original() instanceof AsFound;
+    }
+
     /** One constant for each row of the table of names in docs/FORMAT.md. */
     enum Kind {
         MARKER,

@@ -78,7 +78,7 @@ public final class ArchivedLog {
 
     /** For a caller that has not listed the WAL. A search then lists the directories that the index describes. */
     public ArchivedLog(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
-        this(objects, new StoredSegments(objects, system).withStreamed(size), size, null);
+        this(objects, new StoredSegments(objects, system).withUnfinished(size), size, null);
     }
 
     public ArchivedLog(SealedObjects objects, StoredSegments segments, WalSegmentSize size, @Nullable ListedWal wal) {
@@ -160,7 +160,7 @@ public final class ArchivedLog {
      * If a timeline branches off within a segment, its span includes that segment.
      */
     public Mono<List<LogSpan>> spans() {
-        return new TimelineSpans(objects, index, system, size).withStreamed();
+        return new TimelineSpans(objects, index, system, size).all();
     }
 
     /** Does the same from a listing, without a request. */
@@ -170,7 +170,7 @@ public final class ArchivedLog {
 
     /** Returns the spans of a segment's timeline and of the later ones. The WAL before that segment is not listed. */
     public Mono<List<LogSpan>> spansFrom(WalSegmentName segment) {
-        return new TimelineSpans(objects, index, system, size).from(segment).withStreamed();
+        return new TimelineSpans(objects, index, system, size).from(segment).all();
     }
 
     public SealedObjects objects() {
@@ -320,12 +320,12 @@ public final class ArchivedLog {
         Facts facts = form.facts();
         // Two nodes may have archived different WAL under one name. Only `wal convert` compares their encrypted
         // segments.
-        boolean indexed = isNormal(segment) && !form.isEncrypted() && !form.isStreamed();
+        boolean indexed = isNormal(segment) && !form.isEncrypted() && !form.isUnfinished();
         Instant archived = archived(segment, facts);
         return Mono.justOrEmpty(LogFactsField.of(facts))
                 .switchIfEmpty(Mono.defer(() -> indexed ? index.segment(segment, archived) : Mono.empty()))
                 .map(found -> new SegmentLog(segment, archived, found))
-                .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isStreamed()
+                .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isUnfinished()
                         ? inspected(segment)
                                 .map(found -> new SegmentLog(segment, archived, found))
                                 .delayUntil(found -> indexed ? index.keep(found) : Mono.empty())

@@ -61,7 +61,18 @@ public final class Commits {
         return log.records(found.segment(), commits::add).then(Mono.fromSupplier(() -> commits.latest));
     }
 
-    /** Does the same. If the records cannot be read, the last end of a transaction counts as a commit. */
+    /** Emits the time of the latest commit that a segment has before a position; empty if it has none. */
+    public static Mono<Instant> latestBefore(ArchivedLog log, WalSegmentName segment, Lsn end) {
+        Commits commits = new Commits(Lsn.INVALID);
+        return log.records(segment, record -> {
+                    if (record.start().lsn().isBefore(end)) {
+                        commits.add(record);
+                    }
+                })
+                .then(Mono.fromSupplier(() -> commits.latest));
+    }
+
+    /** Does the same as {@link #latest}. If the records cannot be read, the last end of a transaction counts as a commit. */
     public static Mono<Instant> latestIfReadable(ArchivedLog log, SegmentLog found) {
         return latest(log, found)
                 .onErrorResume(

@@ -4,7 +4,6 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
@@ -20,24 +19,35 @@ import reactor.core.publisher.Mono;
  *
  * @param segments in any form
  */
-public record ListedWal(SegmentRuns segments, StreamedWal streamed, WalVersions versions) {
+public record ListedWal(SegmentRuns segments, SegmentRuns mayBePartial, StreamedWal streamed, WalVersions versions) {
     /** Lists the objects whose names begin with one of the prefixes. */
     static Mono<ListedWal> of(SealedObjects objects, List<String> prefixes, StreamedWal streamed) {
         return Flux.fromIterable(prefixes)
                 .transform(inTurn(objects::list, 1))
-                .collect(() -> new ListedWal(new SegmentRuns(), streamed, new WalVersions()), ListedWal::add);
+                .collect(
+                        () -> new ListedWal(new SegmentRuns(), new SegmentRuns(), streamed, new WalVersions()),
+                        ListedWal::add);
     }
 
     private void add(StoredObject object) {
-        ObjectNames.parse(object.name()).filter(CatalogName::isArchivedSegment).ifPresent(name -> {
-            segments.add(requireNonNull(name.walSegment()), 0);
-            versions.add(name, object);
+        ObjectNames.parse(object.name()).ifPresent(name -> {
+            if (name.isArchivedSegment()) {
+                segments.add(requireNonNull(name.walSegment()), 0);
+                versions.add(name, object);
+            } else if (name.mayBePartial()) {
+                mayBePartial.add(requireNonNull(name.walSegment()), 0);
+            }
         });
     }
 
-    /** Whether any of these segments is archived, or may be put together from pieces. */
+    /** Whether any of these segments is archived, or may come from pieces or from a {@code .partial} file of any timeline. */
     boolean hasAny(LogSpan span, WalSegmentSize size) {
         return segments.count(span) > 0
+                || mayBePartial.timelines().stream()
+                        .anyMatch(timeline -> mayBePartial.count(new LogSpan(
+                                        span.first().withTimeline(timeline),
+                                        span.last().withTimeline(timeline)))
+                                > 0)
                 || streamed.touches(span.first().start(size), span.last().end(size));
     }
 }

@@ -34,7 +34,9 @@ public final class SegmentEnding {
      * without these facts it is the time of archiving.
      */
     public static Optional<Instant> completeUntil(Facts facts) {
-        Optional<Instant> ended = facts.whole(FULL).isPresent() || facts.kind().equals(StreamedSegments.KIND)
+        Optional<Instant> ended = facts.whole(FULL).isPresent()
+                        || facts.kind().equals(StreamedSegments.KIND)
+                        || facts.json().has("partial")
                 ? Optional.empty()
                 : facts.text(SWITCHED).or(() -> facts.text("written")).map(UtcTime::parse);
         return Stream.concat(ended.stream(), LogFactsField.atLeast(facts).flatMap(LogFacts::latestTime).stream())

@@ -2,22 +2,28 @@ package io.tidemark.pipeline.catalog.log;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.PartialSegments;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectName;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -47,31 +53,84 @@ final class TimelineSpans {
         return this;
     }
 
-    /** Returns a span for each timeline that has segments in any form, the lowest timeline first. */
-    Flux<LogSpan> spans() {
+    /**
+     * The ends of one timeline's WAL.
+     *
+     * @param archived null if it has no complete segment
+     * @param partial the segment after them, if that is archived only as a {@code .partial} file
+     */
+    private record Ends(
+            TimelineId timeline,
+            @Nullable LogSpan archived,
+            @Nullable WalSegmentName partial) {}
+
+    private Flux<Ends> ends() {
         return StoredHistory.timelinesAfter(objects, system, null)
                 .filter(timeline -> near == null || timeline.compareTo(near.timeline()) >= 0)
-                .transform(inTurn(this::span, 1));
+                .transform(inTurn(this::ends, 1));
     }
 
-    /** Does the same, and extends each span by the streamed WAL behind it, unless a later timeline has all of that too. */
-    Mono<List<LogSpan>> withStreamed() {
+    /** Returns a span for each timeline that has segments in any form, the lowest timeline first. It includes the unfinished segments at its end, unless a later timeline has all of their WAL too. */
+    Mono<List<LogSpan>> all() {
         return new StreamedSegments(objects, system)
                 .pieces()
                 .collect(StreamedWal::new, StreamedWal::add)
-                .flatMap(streamed -> spans().collectList()
-                        .flatMap(archived -> streamed.isEmpty()
-                                ? Mono.just(archived)
-                                : histories().map(histories -> extended(archived, streamed, histories))));
+                .flatMap(streamed -> ends().transform(inTurn(this::withInherited, 1))
+                        .collectList()
+                        .flatMap(ends -> all(ends, streamed)));
     }
 
-    private Mono<List<TimelineHistory>> histories() {
-        return StoredHistory.timelinesAfter(objects, system, TimelineId.FIRST)
-                .transform(inTurn(
-                        timeline -> StoredHistory.orNone(objects, system, timeline)
-                                .onErrorComplete(Unreadable::isAboutOneObject),
-                        1))
-                .collectList();
+    /** A timeline without any segment gets its first one, if its parent's {@code .partial} file stands for that. */
+    private Mono<Ends> withInherited(Ends ends) {
+        if (ends.archived() != null || ends.partial() != null) {
+            return Mono.just(ends);
+        }
+        return StoredHistory.orNone(objects, system, ends.timeline())
+                .flatMap(history -> Mono.justOrEmpty(history.firstSegment(size))
+                        .flatMap(first -> new PartialSegments(objects, system, size).find(first, Mono.just(history))))
+                .onErrorComplete(Unreadable::isAboutOneObject)
+                .map(source -> new Ends(ends.timeline(), new LogSpan(source.segment(), source.segment()), null))
+                .defaultIfEmpty(ends);
+    }
+
+    private Mono<List<LogSpan>> all(List<Ends> ends, StreamedWal streamed) {
+        List<LogSpan> archived =
+                ends.stream().flatMap(one -> Stream.ofNullable(one.archived())).toList();
+        List<WalSegmentName> partials =
+                ends.stream().flatMap(one -> Stream.ofNullable(one.partial())).toList();
+        return streamed.isEmpty() && partials.isEmpty()
+                ? Mono.just(archived)
+                : StoredHistory.allAfter(objects, system, TimelineId.FIRST)
+                        .collectList()
+                        .map(histories -> withPartials(extended(archived, streamed, histories), partials, histories));
+    }
+
+    /** A {@code .partial} file counts up to the last branch point, unless a timeline that begins there has its own first segment. */
+    private List<LogSpan> withPartials(
+            List<LogSpan> others, List<WalSegmentName> partials, List<TimelineHistory> histories) {
+        Map<TimelineId, LogSpan> spans = new TreeMap<>();
+        others.forEach(span -> spans.put(span.timeline(), span));
+        for (WalSegmentName partial : partials) {
+            Optional<Lsn> branch = histories.stream()
+                    .flatMap(history -> history.endOf(partial.timeline()).stream())
+                    .max(Comparator.naturalOrder())
+                    .filter(end -> end.isAfter(partial.start(size)) && end.isBefore(partial.end(size)));
+            if (branch.isPresent()
+                    && histories.stream()
+                            .filter(history -> history.endOf(partial.timeline()).equals(branch))
+                            .map(history -> partial.withTimeline(history.timeline()))
+                            .noneMatch(copy -> others.stream().anyMatch(span -> span.contains(copy)))) {
+                extend(spans, partial);
+            }
+        }
+        return List.copyOf(spans.values());
+    }
+
+    private static void extend(Map<TimelineId, LogSpan> spans, WalSegmentName segment) {
+        spans.merge(
+                segment.timeline(),
+                new LogSpan(segment, segment),
+                (span, one) -> span.last().compareTo(segment) < 0 ? new LogSpan(span.first(), segment) : span);
     }
 
     List<LogSpan> extended(List<LogSpan> archived, StreamedWal streamed, List<TimelineHistory> histories) {
@@ -84,33 +143,48 @@ final class TimelineSpans {
                     .flatMap(history -> history.endOf(segment.timeline()).stream())
                     .anyMatch(left -> !left.isBefore(part.end()) && left.isBefore(segment.end(size)));
             if (!isCopied) {
-                spans.merge(
-                        segment.timeline(),
-                        new LogSpan(segment, segment),
-                        (span, one) -> span.last().compareTo(segment) < 0 ? new LogSpan(span.first(), segment) : span);
+                extend(spans, segment);
             }
         }
         return List.copyOf(spans.values());
     }
 
-    private Mono<LogSpan> span(TimelineId timeline) {
+    private Mono<Ends> ends(TimelineId timeline) {
         String prefix = ObjectNames.walPrefix(system, timeline);
-        Mono<WalSegmentName> last = (near == null
+        Mono<Last> last = (near == null
                         ? index.of(timeline)
                                 .map(contents -> LogIndex.lastRun(contents)
                                         .map(run -> prefix + run)
                                         .orElse(""))
                         : Mono.just(ObjectNames.runPrefix(system, near.withTimeline(timeline))))
-                .flatMapMany(after -> objects.names(prefix, after))
-                .mapNotNull(this::segment)
+                .flatMap(after -> last(objects.names(prefix, after)))
                 // Nothing is found if the last segments in the index have expired.
-                .takeLast(1)
-                .next()
-                .switchIfEmpty(objects.names(prefix)
-                        .mapNotNull(this::segment)
-                        .takeLast(1)
-                        .next());
-        return Mono.zip(objects.names(prefix).mapNotNull(this::segment).next(), last, LogSpan::new);
+                .filter(found -> found.archived() != null)
+                .switchIfEmpty(last(objects.names(prefix)));
+        return Mono.zip(
+                objects.names(prefix).mapNotNull(this::segment).next().singleOptional(),
+                last,
+                (first, end) -> new Ends(
+                        timeline,
+                        first.isEmpty() || end.archived() == null ? null : new LogSpan(first.get(), end.archived()),
+                        end.partial()));
+    }
+
+    private record Last(
+            @Nullable WalSegmentName archived, @Nullable WalSegmentName partial) {}
+
+    private Mono<Last> last(Flux<ObjectName> names) {
+        return names.reduce(new Last(null, null), (last, name) -> {
+            WalSegmentName archived = segment(name);
+            if (archived != null) {
+                return new Last(archived, null);
+            }
+            return ObjectNames.parse(name).map(CatalogName::original).orElse(null) instanceof CatalogName.Partial file
+                            && file.segment().fits(size)
+                            && !file.segment().equals(last.archived())
+                    ? new Last(last.archived(), file.segment())
+                    : last;
+        });
     }
 
     private @Nullable WalSegmentName segment(ObjectName name) {

@@ -3,11 +3,13 @@ package io.tidemark.pipeline.catalog.production;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
@@ -25,7 +27,7 @@ import reactor.core.publisher.Flux;
  * @param segments how many were listed
  * @param digest changes if an object comes or goes
  */
-record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long digest) {
+record WalTail(SegmentRuns archived, SegmentRuns mayBePartial, StreamedWal streamed, long segments, long digest) {
     private static final int NEARLY_FULL = 16;
 
     /** Fewer pieces are listed with one request. */
@@ -37,6 +39,7 @@ record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long d
         // Pieces are deleted after their segment was archived, so in this order no WAL is missed.
         List<StreamPiece> first = awaitList(stream.pieces().take(FEW_PIECES));
         SegmentRuns archived = new SegmentRuns();
+        SegmentRuns mayBePartial = new SegmentRuns();
         long segments = 0;
         WalSegmentSize size = system.segmentSize();
         for (TimelineId timeline : growing(system)) {
@@ -46,9 +49,19 @@ record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long d
                 String prefix = last == null
                         ? ObjectNames.walPrefix(system.system(), timeline)
                         : ObjectNames.runPrefix(system.system(), new WalSegmentName(timeline, last.log() + run, 0));
-                List<WalSegmentName> found = awaitList(objects.names(prefix).mapNotNull(ObjectNames::archivedSegment));
+                List<CatalogName> names = awaitList(objects.names(prefix)
+                        .mapNotNull(name -> ObjectNames.parse(name).orElse(null)));
+                names.stream()
+                        .filter(CatalogName::mayBePartial)
+                        .forEach(name -> mayBePartial.add(requireNonNull(name.walSegment()), 0));
+                List<WalSegmentName> found = names.stream()
+                        .filter(CatalogName::isArchivedSegment)
+                        .map(name -> requireNonNull(name.walSegment()))
+                        .toList();
                 found.forEach(segment -> archived.add(segment, 0));
-                segments += found.size();
+                segments += names.stream()
+                        .filter(name -> name.isArchivedSegment() || name.mayBePartial())
+                        .count();
                 // Segments are archived side by side, so the next directory may begin shortly before this one is full.
                 if (last == null
                         || size == null
@@ -69,7 +82,7 @@ record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long d
             pieces = Flux.fromIterable(ends).transform(inTurn(end -> stream.piecesFrom(end, size), 1));
         }
         long digest = await(pieces.doOnNext(streamed::add).reduce(0L, (sum, piece) -> sum + piece.hashCode()));
-        return new WalTail(archived, older.and(streamed), segments, digest + segments);
+        return new WalTail(archived, mayBePartial, older.and(streamed), segments, digest + segments);
     }
 
     /** Returns the segment after the last archived one, for each timeline that may grow. It is segment 0 if none is archived. */
@@ -100,6 +113,7 @@ record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long d
             return new Inventory(objects, system.system());
         }
         archived.leaveOut(size);
-        return system.through(objects, archived, streamed, size);
+        mayBePartial.leaveOut(size);
+        return system.through(objects, archived, mayBePartial, streamed, size);
     }
 }

@@ -28,7 +28,7 @@ final class NewestUnindexed implements StoredSegments.Shortcut {
     ArchivedLog log(Inventory system, WalSegmentSize size) {
         return system.log(
                 new StoredSegments(system.objects(), system.system())
-                        .withStreamed(size)
+                        .withUnfinished(size)
                         .with(this),
                 size);
     }

@@ -41,6 +41,7 @@ public final class RecoveryReader {
     private final BadRecordSearch damagedRecords;
     private final NewestUnindexed unindexed = new NewestUnindexed();
     private final Map<WalSegmentSize, ArchivedLog> logs = new HashMap<>();
+    private final Map<WalSegmentSize, SegmentRuns> readable = new HashMap<>();
 
     /** Reads the history files. One that is corrupt counts as missing. */
     public RecoveryReader(Inventory system) {
@@ -65,14 +66,22 @@ public final class RecoveryReader {
 
     /** Does the same with other backups than the kept ones. */
     public RecoveryModel model(WalSegmentSize size, List<Header> backups) {
-        return new RecoveryModel(
-                new Timelines(
-                                histories,
-                                wal(system, size, histories.values()),
-                                backups.stream().map(Header::timeline).toList(),
-                                size)
-                        .withAbandoned(system.marks().abandoned()),
-                backups);
+        return new RecoveryModel(timelines(readable(size).copy(), size, backups), backups);
+    }
+
+    private Timelines timelines(SegmentRuns wal, WalSegmentSize size, List<Header> backups) {
+        return new Timelines(
+                        histories, wal, backups.stream().map(Header::timeline).toList(), size)
+                .withAbandoned(system.marks().abandoned());
+    }
+
+    /** Returns the segments that a recovery can read. The {@code .partial} files among them are read only once. */
+    private SegmentRuns readable(WalSegmentSize size) {
+        return readable.computeIfAbsent(size, first -> {
+            SegmentRuns wal = wal(system, size, histories.values());
+            PartialWal.addToListed(timelines(wal, size, backups), system);
+            return wal;
+        });
     }
 
     /** Returns the remembered damage, and the damaged records of all timelines. This asks every segment that the index does not know. */
@@ -120,7 +129,8 @@ public final class RecoveryReader {
         WalSegmentSize size = model.timelines().size();
         List<WalSegmentName> records = withDamagedRecords(model, path);
         KnownDamage damage = system.damage().blocking(records);
-        RecoveryModel.Reach reach = model.without(damage).reach(path).orElse(null);
+        RecoveryModel sound = model.without(damage);
+        RecoveryModel.Reach reach = sound.reach(path).orElse(null);
         if (reach == null) {
             return nothing(model.timelines().wal(), size);
         }
@@ -146,7 +156,10 @@ public final class RecoveryReader {
                         .map(backup -> backup.stop().time())
                         .min(Comparator.naturalOrder())
                         .orElseThrow(),
-                (missing.isEmpty() ? times.lastCommitOrRestorePoint(way) : times.lastCommit(way))
+                (missing.isEmpty()
+                                ? times.lastCommitOfParent(sound.timelines(), path)
+                                        .or(() -> times.lastCommitOrRestorePoint(way))
+                                : times.lastCommit(way))
                         .filter(base.stop().time()::isBefore)
                         .orElse(base.stop().time()),
                 Optional.ofNullable(wal.through())

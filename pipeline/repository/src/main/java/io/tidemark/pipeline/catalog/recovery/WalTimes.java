@@ -2,6 +2,7 @@ package io.tidemark.pipeline.catalog.recovery;
 
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -18,6 +19,9 @@ import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -45,7 +49,7 @@ public record WalTimes(ArchivedLog log) {
     /** Returns the metadata of a segment in any form. */
     public Optional<Facts> facts(WalSegmentName segment) {
         return awaitOptional(new StoredSegments(log.objects(), log.system())
-                .withStreamed(log.segmentSize())
+                .withUnfinished(log.segmentSize())
                 .find(segment)
                 .map(SegmentForm::facts)
                 .onErrorComplete(Unreadable::isAboutOneObject));
@@ -77,6 +81,19 @@ public record WalTimes(ArchivedLog log) {
     Optional<Instant> lastCommitOrRestorePoint(List<LogSpan> way) {
         return inLastPieces(way, data -> data instanceof XactData.Commit || data instanceof XlogData.RestorePoint)
                 .or(() -> last(way, LogFacts::restorePoints));
+    }
+
+    /** Returns the last commit before the branch point in the old timeline's segment, which recovery replays if the new timeline has no WAL. */
+    Optional<Instant> lastCommitOfParent(Timelines timelines, TimelinePath path) {
+        return timelines
+                .parentsCopy(path)
+                .flatMap(segment -> awaitOptional(Commits.latestBefore(
+                                log,
+                                segment,
+                                requireNonNull(path.leg(segment.timeline())
+                                        .orElseThrow()
+                                        .end()))
+                        .onErrorComplete(why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed)));
     }
 
     private Optional<Instant> last(List<LogSpan> way, Function<LogFacts, List<LogFacts.RestorePoint>> points) {

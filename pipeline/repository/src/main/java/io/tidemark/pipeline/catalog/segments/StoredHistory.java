@@ -125,6 +125,13 @@ public record StoredHistory(
         return next(objects, system, after).expand(timeline -> next(objects, system, timeline));
     }
 
+    /** Emits the histories of the later timelines. One that cannot be read is left out. */
+    public static Flux<TimelineHistory> allAfter(SealedObjects objects, SystemIdentifier system, TimelineId after) {
+        return timelinesAfter(objects, system, after)
+                .transform(inTurn(
+                        later -> orNone(objects, system, later).onErrorComplete(Unreadable::isAboutOneObject), 1));
+    }
+
     /** Emits the history files of the later timelines, and their second objects. It lists no segments. */
     public static Flux<ObjectName> objectsAfter(SealedObjects objects, SystemIdentifier system, TimelineId after) {
         return timelinesAfter(objects, system, after)

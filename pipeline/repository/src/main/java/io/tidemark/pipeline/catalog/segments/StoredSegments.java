@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.wal.SegmentCheck;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -38,8 +39,11 @@ public final class StoredSegments {
     /** Null if every segment has its first content. */
     private final @Nullable Function<WalSegmentName, ObjectName> names;
 
-    /** Null unless streamed WAL counts too. */
-    private final @Nullable WalSegmentSize streamedSize;
+    /** Null unless unfinished segments count too. */
+    private final @Nullable Unfinished unfinished;
+
+    /** @param followed the history that a recovery follows; null for the stored history of each segment */
+    private record Unfinished(WalSegmentSize size, @Nullable TimelineHistory followed) {}
 
     private final Shortcut shortcut;
 
@@ -66,23 +70,28 @@ public final class StoredSegments {
             SealedObjects objects,
             SystemIdentifier system,
             @Nullable Function<WalSegmentName, ObjectName> names,
-            @Nullable WalSegmentSize streamedSize,
+            @Nullable Unfinished unfinished,
             Shortcut shortcut) {
         this.shortcut = shortcut;
         this.objects = objects;
         this.system = system;
         this.names = names;
-        this.streamedSize = streamedSize;
+        this.unfinished = unfinished;
     }
 
-    /** Returns a reader that puts a segment together from streamed pieces if it is not archived. Zeros follow where the pieces end. */
-    public StoredSegments withStreamed(WalSegmentSize size) {
-        return new StoredSegments(objects, system, names, size, shortcut);
+    /** Returns a reader that takes the longest {@link Beginning} of a segment that is not archived. Zeros follow where that ends. */
+    public StoredSegments withUnfinished(WalSegmentSize size) {
+        return new StoredSegments(objects, system, names, new Unfinished(size, null), shortcut);
+    }
+
+    /** Does the same with the branch points of a recovery, which may have chosen another history file than the one that was archived first. */
+    public StoredSegments withUnfinished(WalSegmentSize size, TimelineHistory followed) {
+        return new StoredSegments(objects, system, names, new Unfinished(size, followed), shortcut);
     }
 
     /** Returns a reader whose {@link #find} takes a shortcut for segments that have their first content. */
     public StoredSegments with(Shortcut other) {
-        return new StoredSegments(objects, system, names, streamedSize, other);
+        return new StoredSegments(objects, system, names, unfinished, other);
     }
 
     /** Returns a reader whose {@link #find} takes the length of an object from a listing. If that object cannot be read, it asks as usual. */
@@ -120,11 +129,14 @@ public final class StoredSegments {
         return archivedForm(segment)
                 .onErrorResume(
                         ObjectMissing.class,
-                        why -> streamed(segment, why)
-                                .flatMap(cover -> form(cover.last().objectName()))
+                        why -> this.<SegmentForm>unfinished(
+                                        segment,
+                                        why,
+                                        cover -> form(cover.object()),
+                                        (files, source, cover) -> files.form(source))
                                 // The pieces are deleted when the segment has been archived.
                                 .onErrorResume(
-                                        again -> streamedSize != null && again instanceof ObjectMissing,
+                                        again -> unfinished != null && again instanceof ObjectMissing,
                                         again -> archivedForm(segment)));
     }
 
@@ -135,13 +147,42 @@ public final class StoredSegments {
                         why -> otherForms(segment, why).map(forms -> forms.get(0)));
     }
 
-    private Mono<StreamedSegments.Cover> streamed(WalSegmentName segment, ObjectMissing why) {
-        return streamedSize == null
-                ? Mono.error(why)
-                : new StreamedSegments(objects, system)
-                        .cover(segment, streamedSize)
-                        .filter(cover -> !cover.pieces().isEmpty())
-                        .switchIfEmpty(Mono.error(why));
+    /** Makes a result of {@code .partial} files that may reach further than the pieces. */
+    private interface OfPartial<T> {
+        Mono<T> of(PartialSegments files, PartialSegments.Source source, StreamedSegments.Cover cover);
+    }
+
+    /** Emits a result for a segment that is not archived, or fails with {@code why} if nothing has its beginning. A hole in the pieces is never filled. */
+    private <T> Mono<T> unfinished(
+            WalSegmentName segment,
+            ObjectMissing why,
+            Function<StreamedSegments.Cover, Mono<T>> ofPieces,
+            OfPartial<T> ofPartial) {
+        if (unfinished == null) {
+            return Mono.error(why);
+        }
+        PartialSegments files = new PartialSegments(objects, system, unfinished.size());
+        Mono<TimelineHistory> history = Mono.justOrEmpty(unfinished.followed())
+                .switchIfEmpty(Mono.defer(() -> StoredHistory.orNone(objects, system, segment.timeline())));
+        return new StreamedSegments(objects, system)
+                .cover(segment, unfinished.size())
+                .flatMap(cover -> (cover.isWhole() || cover.later() != null
+                                ? Mono.<PartialSegments.Source>empty()
+                                : files.find(segment, history))
+                        .filter(source -> source.branch().isAfter(cover.end()))
+                        .flatMap(source -> ofPartial.of(files, source, cover))
+                        .switchIfEmpty(
+                                Mono.defer(() -> cover.pieces().isEmpty() ? Mono.error(why) : ofPieces.apply(cover))));
+    }
+
+    private Mono<Beginning> beginning(WalSegmentName segment, ObjectMissing why) {
+        return unfinished(
+                segment,
+                why,
+                Mono::just,
+                (files, source, cover) -> files.read(source)
+                        .filter(cut -> cover.pieces().isEmpty() || cut.end().isAfter(cover.end()))
+                        .cast(Beginning.class));
     }
 
     /** Emits the segment as PostgreSQL reads it; the buffers are given. Fails with {@link KeysFailed} if pg_tde's key is needed and not available. */
@@ -158,8 +199,7 @@ public final class StoredSegments {
             // The segment may be archived, and its pieces deleted, before they are listed.
             return reader.read(own)
                     .onErrorResume(
-                            why -> streamedSize != null && why instanceof ObjectMissing,
-                            why -> reader.readExactly(own));
+                            why -> unfinished != null && why instanceof ObjectMissing, why -> reader.readExactly(own));
         });
     }
 
@@ -182,9 +222,9 @@ public final class StoredSegments {
 
         /** The pieces of a segment stay until it is stored decrypted. Beside a corrupt object, they may be deleted at any time. */
         @Override
-        public Mono<StreamedSegments.Cover> pieces(WalSegmentName segment, Throwable failure) {
+        public Mono<? extends Beginning> instead(WalSegmentName segment, Throwable failure) {
             if (failure instanceof ObjectMissing missing) {
-                return streamed(segment, missing);
+                return beginning(segment, missing);
             }
             StreamedSegments pieces = new StreamedSegments(objects, system);
             return pieces.isArchived(segment)

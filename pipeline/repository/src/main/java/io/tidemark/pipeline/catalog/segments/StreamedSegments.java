@@ -62,7 +62,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
             WalSegmentSize size,
             List<StreamPiece> pieces,
             Lsn end,
-            @Nullable StreamPiece later) {
+            @Nullable StreamPiece later) implements Beginning {
         public Cover {
             pieces = List.copyOf(pieces);
         }
@@ -73,6 +73,16 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
 
         public StreamPiece last() {
             return pieces.get(pieces.size() - 1);
+        }
+
+        @Override
+        public ObjectName object() {
+            return last().objectName();
+        }
+
+        @Override
+        public Flux<ByteBuf> content(SealedObjects objects) {
+            return new StreamedSegments(objects, last().system()).content(this);
         }
     }
 

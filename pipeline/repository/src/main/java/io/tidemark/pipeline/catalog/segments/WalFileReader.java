@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
  *   <li>the object with the file's own name;
  *   <li>a copy that was stored again beside a corrupt object;
  *   <li>objects that pg_tde still encrypts, unless the first one is corrupt: another node may have written other WAL;
- *   <li>streamed pieces.
+ *   <li>streamed pieces, or the beginning of the segment in a {@code .partial} file, if the receiver takes them.
  * </ol>
  *
  * <p>A partial segment never stands for a complete one. The methods fail with {@link ObjectMissing} only if the file is there in no form.
@@ -47,8 +47,11 @@ public record WalFileReader(
         /** Reads one form. If that fails because of the form, this is called again with the next one. */
         Flux<ByteBuf> receive(Form form);
 
-        /** Emits the pieces that may stand for the segment after this failure; empty if none may. */
-        Mono<StreamedSegments.Cover> pieces(WalSegmentName segment, Throwable failure);
+        /** Emits what may stand for the segment after this failure; empty if nothing may. */
+        Mono<? extends Beginning> instead(WalSegmentName segment, Throwable failure);
+
+        /** Sees the other objects with the file's name, which were listed because its own one cannot be used. */
+        default void listed(List<ObjectName> others) {}
 
         /** Sees the metadata of an archived object that was read to its end. */
         default void verified(Facts metadata) {}
@@ -70,14 +73,14 @@ public record WalFileReader(
         if (!(file instanceof WalFileName.Segment segment)) {
             return archived(own);
         }
-        StreamedSegments streamed = new StreamedSegments(objects, system);
+
         return archived(own)
                 .onErrorResume(
                         Unreadable::isDamagedOrWithoutKey,
-                        why -> receiver.pieces(segment.name(), why)
+                        why -> receiver.instead(segment.name(), why)
                                 .switchIfEmpty(Mono.error(why))
-                                .flatMapMany(cover -> receiver.receive(
-                                                new Form(cover.last().objectName(), streamed.content(cover), Map.of()))
+                                .flatMapMany(beginning -> receiver.receive(
+                                                new Form(beginning.object(), beginning.content(objects), Map.of()))
                                         // The pieces are deleted when the segment has been archived.
                                         .onErrorResume(ObjectMissing.class, deleted -> archived(own))));
     }
@@ -124,6 +127,7 @@ public record WalFileReader(
                         Unreadable::isDamagedOrMissing,
                         why -> objects.names(own.value() + ".")
                                 .collectList()
+                                .doOnNext(receiver::listed)
                                 .flatMapMany(others -> beside(own, others, why)));
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class SegmentRuns {
     private final NavigableMap<WalSegmentName, Run> byFirst = new TreeMap<>();
 
-    /** Where the streamed WAL ends in the last segments of timelines. */
+    /** Where the WAL ends in the unfinished last segments of timelines. */
     private final Map<WalSegmentName, Lsn> unfinished = new HashMap<>();
 
     private final NavigableSet<WalSegmentName> broken = new TreeSet<>();
@@ -103,8 +103,8 @@ public final class SegmentRuns {
         }
     }
 
-    /** Adds the last segment of a timeline, of which only the beginning was streamed. */
-    void addUnfinished(WalSegmentName segment, Lsn end, long storedBytes) {
+    /** Adds the last segment of a timeline, of which only the beginning is stored. */
+    public void addUnfinished(WalSegmentName segment, Lsn end, long storedBytes) {
         add(segment, storedBytes);
         unfinished.put(segment, end);
     }
@@ -114,8 +114,15 @@ public final class SegmentRuns {
         return Optional.ofNullable(unfinished.get(segment));
     }
 
-    /** Notes a segment that is not in the set, although streamed pieces prove that it was written. */
-    void addBroken(WalSegmentName segment) {
+    /** Returns all unfinished segments, each with its end. */
+    public Map<WalSegmentName, Lsn> unfinished() {
+        return Collections.unmodifiableMap(unfinished);
+    }
+
+    /** Notes a segment that is not in the set, although streamed pieces or a {@code .partial} file prove that it was written. */
+    public void addBroken(WalSegmentName segment) {
+        remove(segment);
+        unfinished.remove(segment);
         broken.add(segment);
     }
 

@@ -145,7 +145,9 @@ public final class Timelines {
 
     /** Whether no WAL is missing on the path between a backup's redo position and another position. */
     public boolean replays(Header backup, TimelinePath path, Lsn until) {
-        return !WalReach.unbroken(path, backup, wal).isBefore(until);
+        return !WalReach.unbroken(path, path.segmentAt(backup.redo(), size), size, wal)
+                .lastPosition(size)
+                .isBefore(until);
     }
 
     /** Returns the first and the last segment of a timeline that the path does not read to its end; empty if there is none. */
@@ -182,7 +184,20 @@ public final class Timelines {
     public Optional<TimelinePath> continuing(TimelinePath path) {
         return forksOf(path)
                 .filter(next -> !isDeadEnd(next.timeline()) && !leaves(next, path.timeline()))
+                .filter(next -> parentsCopy(next).isEmpty())
                 .findFirst();
+    }
+
+    /** Returns the old timeline's segment with the branch point, if the path's last timeline lacks its own first segment and the old one has that WAL. */
+    public Optional<WalSegmentName> parentsCopy(TimelinePath path) {
+        Lsn branch = path.legs().get(path.legs().size() - 1).begin();
+        WalSegmentName first = WalSegmentName.of(path.timeline(), branch, size);
+        return path.legs().stream()
+                .filter(leg ->
+                        !wal.contains(first) && leg.end() != null && leg.end().isAfter(first.start(size)))
+                .map(leg -> first.withTimeline(leg.timeline()))
+                .filter(wal::contains)
+                .reduce((older, newer) -> newer);
     }
 
     /** Returns the paths to all timelines that branch off from the last one of this path, oldest first. */

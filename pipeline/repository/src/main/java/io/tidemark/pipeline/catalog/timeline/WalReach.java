@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param segments the number of segments from {@code first} to {@code through}
  * @param storedBytes about how many bytes these segments take in the repository
  * @param gaps the missing segments after {@code through}; empty if neither a later segment nor a history file shows that there were more
- * @param streamedEnd where the WAL ends if only the beginning of {@code through} was streamed; otherwise null
+ * @param streamedEnd where the WAL ends if only the beginning of {@code through} is stored, in streamed pieces or a {@code .partial} file; otherwise null
  */
 public record WalReach(
         WalSegmentName first,

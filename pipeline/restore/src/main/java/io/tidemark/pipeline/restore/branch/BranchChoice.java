@@ -235,14 +235,15 @@ public final class BranchChoice {
     /** Emits each different content that the repository has of a segment. */
     private Flux<StoredContent> contents(WalSegmentName segment) {
         CatalogName name = new CatalogName.Segment(system.system(), segment);
-        boolean isStreamed = !system.unarchived().has(segment)
-                && system.inventory().streamed().endIn(segment, size).isAfter(segment.start(size));
+        boolean isUnfinished = !system.unarchived().has(segment)
+                && (system.wal().unfinishedEnd(segment).isPresent()
+                        || system.inventory().streamed().endIn(segment, size).isAfter(segment.start(size)));
         return catalog.contents(
                         segment.toString(),
                         name,
                         system.rivalsOf(segment),
                         rival -> forged.add(rival.objectName().value()))
-                .switchIfEmpty(isStreamed ? reading.streamed(segment) : Mono.empty());
+                .switchIfEmpty(isUnfinished ? reading.unfinished(segment) : Mono.empty());
     }
 
     private void join(WalBranches tree, Level level, @Nullable Level next, NavigableSet<Lsn> twice) {

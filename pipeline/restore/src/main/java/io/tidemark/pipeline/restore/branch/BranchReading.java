@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
@@ -183,20 +184,23 @@ final class BranchReading {
     }
 
     private Flux<ByteBuf> bytes(StoredContent content) {
-        return StreamedSegments.pieceOf(content.object()) == null
+        return ObjectNames.parse(content.object())
+                        .filter(name -> name.mayBePartial() || StreamedSegments.pieceOf(name) != null)
+                        .isEmpty()
                 ? source.objects().file(content.object(), size.bytes(), facts -> {})
                 : segments().content(WalSegmentName.parse(content.file()), size);
     }
 
-    /** Emits the content of a segment that only streamed pieces hold. Its last piece names it. */
-    Mono<StoredContent> streamed(WalSegmentName segment) {
+    /** Emits the content of a segment that only streamed pieces or a {@code .partial} file hold. The object with its last WAL names it. */
+    Mono<StoredContent> unfinished(WalSegmentName segment) {
         return segments()
                 .find(segment)
-                .filter(SegmentForm::isStreamed)
+                .filter(SegmentForm::isUnfinished)
                 .map(form -> StoredContent.of(segment.toString(), form.name(), form.facts()));
     }
 
     private StoredSegments segments() {
-        return new StoredSegments(source.objects(), backup.cluster().systemIdentifier()).withStreamed(size);
+        return new StoredSegments(source.objects(), backup.cluster().systemIdentifier())
+                .withUnfinished(size, path.history());
     }
 }

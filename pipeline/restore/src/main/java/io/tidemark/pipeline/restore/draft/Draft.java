@@ -208,7 +208,18 @@ public record Draft(
                 && system.wal().unfinishedEnd(segment).map(branch::isBefore).orElse(true);
     }
 
-    /** Returns {@link #archivedThrough}, without a last segment of which only the beginning was streamed. */
+    /** Whether streamed pieces hold the last WAL, on any timeline of the path. */
+    public boolean endsInPieces() {
+        Lsn last = wal.lastPosition(segmentSize());
+        return path().legs().stream()
+                .map(leg -> WalSegmentName.of(leg.timeline(), last, segmentSize()))
+                .anyMatch(segment -> !system.inventory()
+                        .streamed()
+                        .endIn(segment, segmentSize())
+                        .isBefore(last));
+    }
+
+    /** Returns {@link #archivedThrough}, without a last segment of which only the beginning is stored. */
     public @Nullable WalSegmentName completeThrough() {
         WalSegmentName through = archivedThrough();
         if (through == null || system.wal().unfinishedEnd(through).isEmpty()) {

@@ -38,7 +38,7 @@ public record LastSegment(
         LastSegment read(TimelinePath path, RecoveryTarget target) {
             WalSegmentName through = held.unarchived().archivedThrough(branch.wal(), path, size);
             try {
-                return new LastSegment(archived(through), completeUntil(target), null);
+                return new LastSegment(archived(through, path), completeUntil(target), null);
             } catch (RuntimeException why) {
                 if (through == null || !Unreadable.isDamaged(why)) {
                     throw why;
@@ -47,7 +47,7 @@ public record LastSegment(
             }
         }
 
-        private @Nullable Instant archived(@Nullable WalSegmentName through) {
+        private @Nullable Instant archived(@Nullable WalSegmentName through, TimelinePath path) {
             if (branch.archived() != null || through == null) {
                 return branch.archived();
             }
@@ -56,7 +56,7 @@ public record LastSegment(
                             held.inventory().normalSegments().contains(through)
                                     ? Mono.just(ObjectNames.segment(held.system(), through))
                                     : new StoredSegments(source.objects(), held.system())
-                                            .withStreamed(size)
+                                            .withUnfinished(size, path.history())
                                             .find(through)
                                             .map(form -> form.name().objectName()))
                     .flatMap(new CatalogReader(source)::written));

@@ -93,7 +93,7 @@ final class LeftOutCommits {
                 "timeline " + next.number() + " has left out what timeline "
                         + last.timeline().number() + " committed last before the target's time: " + last + ".partial "
                         + sign,
-                "--timeline " + path.timeline().number() + " restores without these commits. Recovery does not read"
-                        + " a .partial file; docs/recover/timeline.md says how to recover its rows"));
+                "--timeline " + path.timeline().number() + " restores without these commits. Recovery reads a .partial"
+                        + " file only up to the branch point; docs/recover/timeline.md says how to recover its rows"));
     }
 }

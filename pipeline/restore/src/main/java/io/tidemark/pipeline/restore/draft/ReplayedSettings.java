@@ -157,7 +157,7 @@ public final class ReplayedSettings {
                 .doOnNext(form -> note(form.facts()))
                 .flatMap(form -> Mono.justOrEmpty(ParameterChanges.of(form.facts()))
                         .switchIfEmpty(Mono.defer(
-                                () -> form.isEncrypted() || form.isStreamed() || read.getAndIncrement() < MOST_READ
+                                () -> form.isEncrypted() || form.isUnfinished() || read.getAndIncrement() < MOST_READ
                                         ? read(segment, form)
                                         : Mono.empty())))
                 .singleOptional()
@@ -239,8 +239,8 @@ public final class ReplayedSettings {
         return Buffers.drained(check.apply(stored.content(segment, size)))
                 .then(check.report())
                 .doOnNext(report -> {
-                    if (form.isStreamed()) {
-                        // Nobody has inspected streamed WAL when it was stored.
+                    if (form.isUnfinished()) {
+                        // The metadata of an unfinished segment says nothing about its records.
                         tde.compareAndSet(/* expectedValue= */ false, report.tdeFrom() != null);
                         note(inspector.facts(report.badRecords()));
                     }

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.restore.branch.BackupElsewhere;
 import io.tidemark.pipeline.restore.branch.BranchChoice;
 import io.tidemark.pipeline.restore.branch.WalBranch;
@@ -114,6 +115,10 @@ public final class RestorePlanner {
         asFound.look(stored.system().asFound(), first, stored.segmentSize());
         stored.countOtherForms(asFound);
         StoredCluster cluster = withExactStarts(withOldWal(stored));
+        cluster.system()
+                .addPartials(
+                        cluster.timelines().withAbandoned(marks.abandoned()),
+                        timeline -> timeline.equals(goal.timeline()) || goal.follow() == RecoveryGoal.Follow.CURRENT);
         return new DamageDetour(goal, draft(cluster, asFound))
                 .avoiding(cluster.backups(), sound -> draft(cluster.withBackups(sound), asFound));
     }
@@ -301,14 +306,15 @@ public final class RestorePlanner {
             EncryptedWalCheck asFound) {
         WalReach wal = branch.wal();
         Lsn end = wal.end(timelines.size());
+        Optional<RuntimeException> unreadNext =
+                cluster.system().unreadPartial(choice.path().segmentAt(end, timelines.size()));
+        List<String> unusable = new ArrayList<>(asFound.unusable());
+        unreadNext.ifPresent(why -> unusable.add(0, SystemWords.of(why)));
         WalProof proof = new WalProof(
-                aimed,
-                choice.backup(),
-                wal,
-                asFound.unusable(),
-                cluster.system().expiredWal());
+                aimed, choice.backup(), wal, unusable, cluster.system().expiredWal());
         LastTransaction last = new LastTransaction(log(cluster, choice, branch), choice.backup(), end);
         proof.requireWithoutGap(last);
+        proof.requireReadable(cluster.system()::unreadPartial);
         proof.requireAtLeast(
                 goal.atLeast() instanceof RecoveryTarget.Time
                         ? last.knownUntil().orElse(null)
@@ -349,11 +355,12 @@ public final class RestorePlanner {
                 asFound,
                 branch,
                 found.getT2(),
-                notes(closed, branch));
+                notes(closed, branch, unreadNext));
     }
 
-    private List<String> notes(List<WalSegmentName> closed, WalBranch branch) {
+    private List<String> notes(List<WalSegmentName> closed, WalBranch branch, Optional<RuntimeException> unreadNext) {
         List<String> all = new ArrayList<>(reader.notes());
+        unreadNext.ifPresent(why -> all.add(SystemWords.of(why)));
         all.addAll(notes);
         all.addAll(branch.notes());
         marks.abandoned()

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.recovery.PartialWal;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
@@ -24,13 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * What a restore can use of one system. It begins with the repository's {@link Inventory}, and the plan adds the segments that need a decision first:
- * those under pg_tde's encryption, conflicting WAL, streamed WAL, and the WAL that only the old cluster has. No method but {@link #of} reads. Not thread-safe.
+ * those under pg_tde's encryption, conflicting WAL, streamed WAL, and the WAL that only the old cluster has. Only {@link #of} and {@link #addPartials} read. Not thread-safe.
  */
 public final class Restorable {
     private final Inventory inventory;
@@ -42,6 +45,7 @@ public final class Restorable {
 
     private final Map<TimelineId, List<CatalogName>> rivalHistories = new HashMap<>();
     private UnarchivedWal unarchived = new UnarchivedWal();
+    private Map<WalSegmentName, RuntimeException> unreadPartials = Map.of();
 
     private Restorable(Inventory inventory, List<CatalogName> others) {
         this.inventory = inventory;
@@ -166,6 +170,16 @@ public final class Restorable {
         List<TimelineHistory> all = new ArrayList<>(stored);
         unarchived.timelines().values().forEach(own -> all.add(own.history()));
         inventory.streamed().addTo(wal, size, inventory.normalSegments()::contains, stored, all);
+    }
+
+    /** Adds the segments that {@code .partial} files stand for, after the streamed ones. See {@link PartialWal#addTo}. */
+    public void addPartials(Timelines timelines, Predicate<TimelineId> isNamed) {
+        unreadPartials = PartialWal.addTo(timelines, inventory, isNamed);
+    }
+
+    /** Returns why the {@code .partial} file that stands for a segment cannot be used; empty if it can, or if there is none. */
+    public Optional<RuntimeException> unreadPartial(WalSegmentName segment) {
+        return Optional.ofNullable(unreadPartials.get(segment));
     }
 
     /** Adds the segments that only the cluster has which a restore replaces. */

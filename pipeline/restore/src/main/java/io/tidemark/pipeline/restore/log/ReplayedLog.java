@@ -54,7 +54,7 @@ public final class ReplayedLog {
             RestoreSource source, Restorable held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
         this.stored = new StoredSegments(
                         source.objects(), held.system(), segment -> branch.objectOf(held.system(), segment))
-                .withStreamed(size);
+                .withUnfinished(size, path.history());
         this.unarchived = held.unarchived();
         this.size = size;
         this.path = path;

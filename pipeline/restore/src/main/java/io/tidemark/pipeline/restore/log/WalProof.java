@@ -11,12 +11,15 @@ import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +72,26 @@ public final class WalProof {
             throw missing(
                     wal.gaps().stream().map(WalReach.Gap::toString).collect(Collectors.joining(", ")),
                     "you can restore to an earlier point: --lsn with a position before " + end());
+        }
+    }
+
+    /**
+     * Fails if recovery may come to a {@code .partial} file that pg_tde still encrypts, and whose key is not available. The file counts by its name until then.
+     *
+     * @param unread returns why a segment cannot be read
+     */
+    public void requireReadable(Function<WalSegmentName, Optional<RuntimeException>> unread) {
+        WalSegmentName through = wal.through();
+        if (through != null && until().isAfter(through.start(size))) {
+            unread.apply(through).filter(KeysFailed.class::isInstance).ifPresent(why -> {
+                throw new KeysFailed(
+                        ((KeysFailed) why).reason(),
+                        "the last WAL, " + through + ", is in a .partial file that cannot be decrypted: "
+                                + why.getMessage(),
+                        "bring back the key server, or say where it is: cluster.<name>.tde.providers; you can restore to an earlier point:"
+                                + " --lsn with a position before " + through.start(size),
+                        why);
+            });
         }
     }
 
@@ -166,14 +189,14 @@ public final class WalProof {
         }
     }
 
-    /** PostgreSQL reaches a position only with a record that begins there or later, and streamed WAL may end before that record. */
+    /** PostgreSQL reaches a position only with a record that begins there or later, and an unfinished segment may end before that record. */
     public void requireRecordAtTarget(RecoveryStop stop) {
         if (wal.streamedEnd() != null
                 && goal.target() instanceof RecoveryTarget.Position target
                 && stop.position().isEmpty()
                 && !target.lsn().isBefore(wal.end(size).plus(-size.bytes()))) {
             throw new RefusedForSafety(
-                    "the target is not reached: the streamed WAL ends at " + end() + ", and has no record from LSN "
+                    "the target is not reached: the archived WAL ends at " + end() + ", and has no record from LSN "
                             + target.lsn() + " on",
                     "--latest restores all archived WAL");
         }

@@ -241,8 +241,10 @@ final class ServerPlan {
                 && !hasNothingToReplay()
                 && draft.replayEnd()
                         .isAfter(draft.walEnd().plus(-draft.segmentSize().bytes()))) {
-            notes.add(SERVER.of("the last WAL, up to " + streamed
-                    + ", comes from the pieces that `tidemark receive` has streamed"));
+            notes.add(SERVER.of("the last WAL, up to " + streamed + ", comes from "
+                    + (draft.endsInPieces()
+                            ? "the pieces that `tidemark receive` has streamed"
+                            : "the .partial file that a promoted server has archived")));
         }
         if (request.destination().standby() != null) {
             StandbyPlan standby = new StandbyPlan(request.destination().standby(), draft);
