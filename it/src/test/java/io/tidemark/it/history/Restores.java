@@ -187,7 +187,9 @@ final class Restores {
 
     /** All disks of production are lost. */
     void afterLostHost(Target target) throws IOException, SQLException {
-        production.kill();
+        if (production.server().isRunning()) {
+            production.kill();
+        }
         List<Path> directories = production.directories();
         directories.forEach(ScratchDirectory::delete);
         assertThat(restored(List.of("--in-place"), target, directories, UnaryOperator.identity()))
