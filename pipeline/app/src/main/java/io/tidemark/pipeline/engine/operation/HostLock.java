@@ -1,22 +1,15 @@
 package io.tidemark.pipeline.engine.operation;
 
 import io.tidemark.pipeline.failure.Busy;
+import io.tidemark.pipeline.host.lock.LockFile;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,19 +19,12 @@ import org.jspecify.annotations.Nullable;
  * repositories. A process that holds the lock knows that all earlier backups with this identifier have ended.
  */
 final class HostLock implements AutoCloseable {
-    private static final int MOST_BYTES = 1000;
-
-    /** The locks of this process. It must not open such a file a second time, because closing any channel releases the lock. */
-    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-
     private final String id;
-    private final Path file;
-    private final @Nullable FileChannel channel;
+    private final @Nullable LockFile lock;
 
-    private HostLock(String id, Path file, @Nullable FileChannel channel) {
+    private HostLock(String id, @Nullable LockFile lock) {
         this.id = id;
-        this.file = file;
-        this.channel = channel;
+        this.lock = lock;
     }
 
     /**
@@ -50,22 +36,29 @@ final class HostLock implements AutoCloseable {
      */
     static HostLock take(Path directory, String cluster, Instant now, Supplier<String> newId) {
         Path file = directory.resolve("backup-" + cluster + ".lock");
-        if (!HELD.add(file)) {
-            throw busy("process " + ProcessHandle.current().pid() + ", which is this one");
-        }
-        FileChannel channel = null;
+        LockFile lock = null;
         try {
-            channel = open(directory, file);
-            String[] said = read(channel).split("\n");
-            if (!isLocked(channel)) {
-                new HostLock("", file, channel).close();
-                throw busy(said.length > 1 ? said[1] : "it has just begun");
+            FileOwner.makeDirectories(
+                    directory,
+                    null,
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            FileOwner owner =
+                    Files.notExists(file, LinkOption.NOFOLLOW_LINKS) ? FileOwner.ofNewFilesIn(directory) : null;
+            lock = LockFile.take(file).orElse(null);
+            if (lock == null) {
+                throw busy(LockFile.holder(file)
+                        .flatMap(text -> text.lines().skip(1).findFirst())
+                        .orElse("it has just begun"));
             }
-            String id = said[0].matches("[0-9a-z]{16,64}") ? said[0] : newId.get();
-            say(channel, id, now);
-            return new HostLock(id, file, channel);
+            if (owner != null) {
+                owner.take(file);
+            }
+            String known = lock.text().lines().findFirst().orElse("");
+            String id = known.matches("[0-9a-z]{16,64}") ? known : newId.get();
+            say(lock, id, now);
+            return new HostLock(id, lock);
         } catch (IOException noPlace) {
-            return new HostLock(newId.get(), file, channel);
+            return new HostLock(newId.get(), lock);
         }
     }
 
@@ -75,50 +68,13 @@ final class HostLock implements AutoCloseable {
                 "wait until it has ended, or end that process");
     }
 
-    /**
-     * Writes who has the lock. The old text is overwritten, which needs no space, so the identifier survives a full disk. Then
-     * other processes only learn less about this one.
-     */
-    private static void say(FileChannel channel, String id, Instant now) {
-        String text = id + "\nprocess " + ProcessHandle.current().pid() + ", since "
-                + now.truncatedTo(ChronoUnit.SECONDS) + "\n";
+    /** Writes who has the lock. The identifier survives a full disk; other processes then only learn less about this one. */
+    private static void say(LockFile lock, String id, Instant now) {
         try {
-            channel.truncate(channel.write(StandardCharsets.UTF_8.encode(text), 0));
+            lock.write(id + "\nprocess " + ProcessHandle.current().pid() + ", since "
+                    + now.truncatedTo(ChronoUnit.SECONDS) + "\n");
         } catch (IOException fullDisk) {
             return;
-        }
-    }
-
-    private static FileChannel open(Path directory, Path file) throws IOException {
-        FileOwner.makeDirectories(
-                directory, null, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        boolean isNew = Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
-        FileChannel channel = FileChannel.open(
-                file,
-                Set.<OpenOption>of(
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        LinkOption.NOFOLLOW_LINKS),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        FileOwner owner = isNew ? FileOwner.ofNewFilesIn(directory) : null;
-        if (owner != null) {
-            owner.take(file);
-        }
-        return channel;
-    }
-
-    private static String read(FileChannel channel) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(MOST_BYTES);
-        channel.read(bytes, 0);
-        return StandardCharsets.UTF_8.decode(bytes.flip()).toString();
-    }
-
-    private static boolean isLocked(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException heldByThisProcess) {
-            return false;
         }
     }
 
@@ -126,15 +82,10 @@ final class HostLock implements AutoCloseable {
         return id;
     }
 
-    /** The file stays, since another process may be looking at it. */
     @Override
     public void close() throws IOException {
-        try {
-            if (channel != null) {
-                channel.close();
-            }
-        } finally {
-            HELD.remove(file);
+        if (lock != null) {
+            lock.close();
         }
     }
 }

@@ -7,12 +7,11 @@ import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.OwnSession;
+import io.tidemark.pipeline.host.lock.LockFile;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -20,7 +19,6 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -85,10 +83,10 @@ public final class ScratchPlace implements AutoCloseable {
   """;
 
     private final Path root;
-    private final FileChannel lock;
+    private final LockFile lock;
     private final Process watchdog;
 
-    private ScratchPlace(Path root, FileChannel lock, Process watchdog) {
+    private ScratchPlace(Path root, LockFile lock, Process watchdog) {
         this.root = root;
         this.lock = lock;
         this.watchdog = watchdog;
@@ -106,9 +104,7 @@ public final class ScratchPlace implements AutoCloseable {
             Path root = make(real, now);
             Process watchdog = watchdog(root);
             // Nobody may find the file before it is locked.
-            FileChannel lock =
-                    FileChannel.open(root.resolve("lock.new"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            lock.lock();
+            LockFile lock = LockFile.take(root.resolve("lock.new")).orElseThrow();
             Files.move(root.resolve("lock.new"), root.resolve(LOCK));
             Files.createDirectory(root.resolve("tablespaces"));
             return new ScratchPlace(root, lock, watchdog);
@@ -181,10 +177,8 @@ public final class ScratchPlace implements AutoCloseable {
                         .plus(WITHOUT_LOCK)
                         .isBefore(now);
             }
-            try (FileChannel channel = FileChannel.open(place.resolve(LOCK), StandardOpenOption.WRITE)) {
-                return channel.tryLock() != null;
-            }
-        } catch (IOException | OverlappingFileLockException goneOrOurs) {
+            return LockFile.holder(place.resolve(LOCK)).isEmpty() && Files.exists(place);
+        } catch (IOException gone) {
             return false;
         }
     }
