@@ -224,7 +224,7 @@ public final class Inventory {
     }
 
     /** Returns the segments that may be archived only as {@code .partial} files. */
-    public SegmentRuns mayBePartial() {
+    SegmentRuns mayBePartial() {
         return wal.get().mayBePartial;
     }
 

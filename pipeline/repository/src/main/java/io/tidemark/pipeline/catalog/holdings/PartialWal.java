@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog.recovery;
+package io.tidemark.pipeline.catalog.holdings;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
@@ -7,7 +7,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.PartialSegments;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
@@ -62,7 +61,7 @@ public final class PartialWal {
     }
 
     /** Does the same for the WAL of a listing, in which each segment that pg_tde still encrypts counts as complete. */
-    static void addToListed(Timelines timelines, Inventory system) {
+    public static void addToListed(Timelines timelines, Inventory system) {
         new PartialWal(system, timelines, system.mayBePartial()::contains).add(any -> false);
     }
 

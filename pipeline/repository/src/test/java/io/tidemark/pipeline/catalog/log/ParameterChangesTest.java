@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog.segments;
+package io.tidemark.pipeline.catalog.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog.segments;
+package io.tidemark.pipeline.catalog.log;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.sealed.Facts;
