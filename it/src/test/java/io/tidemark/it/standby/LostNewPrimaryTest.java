@@ -326,6 +326,8 @@ final class LostNewPrimaryTest {
 
     @Test
     void newTimelineThatIsAbandoned_leavesTheCommitsToTheOldOne() throws Exception {
+        lab.sql("UPDATE t SET a = 0");
+        next.standby.await("SELECT max(a) = 0 FROM t", "the rows are updated");
         lab.primary.stopAtOnce();
         next.promote(0);
         try (Connection session = next.server().connect()) {
@@ -333,10 +335,13 @@ final class LostNewPrimaryTest {
             Cluster.archiveEverything(session);
         }
         lab.lose(next);
+        assertThat(restoredRows("--before", "update t", "--yes", "--timeline", "1"))
+                .isEqualTo(99);
         cluster.run("timeline", "--abandon", "2");
 
         assertThat(restoredRows()).isEqualTo(99);
-        assertThat(endOfTheWindow()).isEqualTo(last.time());
+        assertThat(endOfTheWindow()).isAfter(last.time());
+        assertThat(restoredRows("--before", "update t", "--yes")).isEqualTo(99);
     }
 
     /** The standby is promoted while Tidemark cannot get pg_tde's key, so the file is stored still encrypted. */

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.inspect.before;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
@@ -111,7 +110,7 @@ public final class TurningPointSearch {
                         + ", so the statement cannot be found",
                 "`tidemark info` shows what the repository has");
         ArchivedLog log = awaitOptional(ArchivedLog.of(repository, system)).orElseThrow(noWal);
-        List<LogSpan> spans = await(log.spans());
+        List<LogSpan> spans = ArchivedPath.spans(log, asked.timeline());
         if (spans.size() > 1 && !asked.chosen()) {
             TimelinesInUse inUse = new RecoveryReader(new Inventory(repository, log.system())).inUse();
             if (inUse.isUndecided()) {

@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * One path through the timelines, from the oldest archived WAL to the end of one timeline. A cluster has several paths if it
@@ -38,6 +40,19 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
     public ArchivedPath {
         spans = List.copyOf(spans);
         own = List.copyOf(own);
+    }
+
+    /**
+     * Returns the spans for {@link #all}, with the {@code .partial} files that a restore would read.
+     *
+     * @param named the timeline that the user has asked for; null for the newest one that is not abandoned
+     */
+    public static List<LogSpan> spans(ArchivedLog log, @Nullable TimelineId named) {
+        return await(log.spans(
+                named == null
+                        ? TimelineMarks.of(log.objects(), log.system())
+                                .map(marks -> timeline -> !marks.abandoned().contains(timeline))
+                        : Mono.just(timeline -> timeline.compareTo(named) <= 0)));
     }
 
     /**

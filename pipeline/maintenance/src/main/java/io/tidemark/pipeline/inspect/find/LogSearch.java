@@ -93,7 +93,7 @@ public final class LogSearch {
 
     /** For a caller that has an inventory of the same system already. */
     public static LogSearch of(ArchivedLog log, Inventory inventory) {
-        return new LogSearch(log, inventory, ArchivedPath.all(log, inventory, await(log.spans())));
+        return new LogSearch(log, inventory, ArchivedPath.all(log, inventory, ArchivedPath.spans(log, null)));
     }
 
     /** Does the same for a caller that has listed all WAL, which spares the requests for the ends of timelines and for expired segments. */

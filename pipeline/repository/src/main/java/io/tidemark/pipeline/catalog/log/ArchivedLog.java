@@ -3,6 +3,7 @@ package io.tidemark.pipeline.catalog.log;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
@@ -160,7 +161,12 @@ public final class ArchivedLog {
      * If a timeline branches off within a segment, its span includes that segment.
      */
     public Mono<List<LogSpan>> spans() {
-        return new TimelineSpans(objects, index, system, size).all();
+        return spans(TimelineSpans.ALL);
+    }
+
+    /** @param isWanted asked for only if there is a {@code .partial} file. The copy of its WAL on an unwanted timeline does not replace it */
+    public Mono<List<LogSpan>> spans(Mono<Predicate<TimelineId>> isWanted) {
+        return new TimelineSpans(objects, index, system, size).all(isWanted);
     }
 
     /** Does the same from a listing, without a request. */
@@ -170,7 +176,7 @@ public final class ArchivedLog {
 
     /** Returns the spans of a segment's timeline and of the later ones. The WAL before that segment is not listed. */
     public Mono<List<LogSpan>> spansFrom(WalSegmentName segment) {
-        return new TimelineSpans(objects, index, system, size).from(segment).all();
+        return new TimelineSpans(objects, index, system, size).from(segment).all(TimelineSpans.ALL);
     }
 
     public SealedObjects objects() {

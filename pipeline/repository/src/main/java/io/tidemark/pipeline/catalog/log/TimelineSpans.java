@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -33,6 +34,8 @@ import reactor.core.publisher.Mono;
  * directories.
  */
 final class TimelineSpans {
+
+    static final Mono<Predicate<TimelineId>> ALL = Mono.just(any -> true);
 
     private final SealedObjects objects;
     private final LogIndex index;
@@ -71,13 +74,13 @@ final class TimelineSpans {
     }
 
     /** Returns a span for each timeline that has segments in any form, the lowest timeline first. It includes the unfinished segments at its end, unless a later timeline has all of their WAL too. */
-    Mono<List<LogSpan>> all() {
+    Mono<List<LogSpan>> all(Mono<Predicate<TimelineId>> isWanted) {
         return new StreamedSegments(objects, system)
                 .pieces()
                 .collect(StreamedWal::new, StreamedWal::add)
                 .flatMap(streamed -> ends().transform(inTurn(this::withInherited, 1))
                         .collectList()
-                        .flatMap(ends -> all(ends, streamed)));
+                        .flatMap(ends -> all(ends, streamed, isWanted)));
     }
 
     /** A timeline without any segment gets its first one, if its parent's {@code .partial} file stands for that. */
@@ -93,7 +96,7 @@ final class TimelineSpans {
                 .defaultIfEmpty(ends);
     }
 
-    private Mono<List<LogSpan>> all(List<Ends> ends, StreamedWal streamed) {
+    private Mono<List<LogSpan>> all(List<Ends> ends, StreamedWal streamed, Mono<Predicate<TimelineId>> isWanted) {
         List<LogSpan> archived =
                 ends.stream().flatMap(one -> Stream.ofNullable(one.archived())).toList();
         List<WalSegmentName> partials =
@@ -102,12 +105,18 @@ final class TimelineSpans {
                 ? Mono.just(archived)
                 : StoredHistory.allAfter(objects, system, TimelineId.FIRST)
                         .collectList()
-                        .map(histories -> withPartials(extended(archived, streamed, histories), partials, histories));
+                        .zipWith(
+                                partials.isEmpty() ? ALL : isWanted,
+                                (histories, wanted) -> withPartials(
+                                        extended(archived, streamed, histories), partials, histories, wanted));
     }
 
-    /** A {@code .partial} file counts up to the last branch point, unless a timeline that begins there has its own first segment. */
+    /** A {@code .partial} file counts up to the last branch point, unless a wanted timeline that begins there has its own first segment. */
     private List<LogSpan> withPartials(
-            List<LogSpan> others, List<WalSegmentName> partials, List<TimelineHistory> histories) {
+            List<LogSpan> others,
+            List<WalSegmentName> partials,
+            List<TimelineHistory> histories,
+            Predicate<TimelineId> isWanted) {
         Map<TimelineId, LogSpan> spans = new TreeMap<>();
         others.forEach(span -> spans.put(span.timeline(), span));
         for (WalSegmentName partial : partials) {
@@ -118,7 +127,9 @@ final class TimelineSpans {
             if (branch.isPresent()
                     && histories.stream()
                             .filter(history -> history.endOf(partial.timeline()).equals(branch))
-                            .map(history -> partial.withTimeline(history.timeline()))
+                            .map(TimelineHistory::timeline)
+                            .filter(isWanted)
+                            .map(partial::withTimeline)
                             .noneMatch(copy -> others.stream().anyMatch(span -> span.contains(copy)))) {
                 extend(spans, partial);
             }

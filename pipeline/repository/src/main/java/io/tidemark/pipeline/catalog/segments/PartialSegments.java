@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -88,7 +89,7 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
     /** @param listed the objects whose names begin with that of the segment */
     public Mono<Source> find(WalSegmentName segment, Mono<TimelineHistory> history, Flux<ObjectName> listed) {
         return forms(listed)
-                .filter(PartialSegments::arePartial)
+                .filter(PartialSegments::mayBePartial)
                 .flatMap(forms -> lastBranchPoint(segment.timeline())
                         .filter(branch -> isInside(branch, segment))
                         .map(branch -> source(segment, branch, forms)))
@@ -101,11 +102,12 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
 
     /** Emits whether a segment is archived only as a {@code .partial} file. */
     public Mono<Boolean> hasOnlyPartial(WalSegmentName segment) {
-        return forms(names(segment)).map(PartialSegments::arePartial);
+        return forms(names(segment))
+                .map(forms -> mayBePartial(forms) && forms.stream().anyMatch(form -> form.extent() == Extent.PARTIAL));
     }
 
-    private static boolean arePartial(List<Form> forms) {
-        return !forms.isEmpty() && forms.stream().noneMatch(Form::isWhole);
+    private static boolean mayBePartial(List<Form> forms) {
+        return !forms.isEmpty() && forms.stream().noneMatch(form -> form.extent() == Extent.WHOLE);
     }
 
     /** Returns the error for a file whose timeline no history file leaves. */
@@ -143,7 +145,7 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
                 : forms(Flux.fromIterable(ancestors)
                                 .filter(one -> one.end().equals(branch))
                                 .transform(inTurn(one -> names(segment.withTimeline(one.timeline())), 1)))
-                        .filter(PartialSegments::arePartial)
+                        .filter(PartialSegments::mayBePartial)
                         .map(forms -> source(segment, branch, forms));
     }
 
@@ -170,7 +172,8 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
         return objects.names(ObjectNames.segment(system, segment).value());
     }
 
-    private record Form(CatalogName name, boolean isWhole) {}
+    /** @param extent null if it is not known */
+    private record Form(CatalogName name, @Nullable Extent extent) {}
 
     /** Only its metadata tells whether an object that pg_tde still encrypts is complete. If that is corrupt, the object may be a partial one. */
     private Mono<List<Form>> forms(Flux<ObjectName> names) {
@@ -181,9 +184,9 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
                 .transform(inTurn(
                         name -> isEncrypted(name)
                                 ? form(name)
-                                        .map(form -> new Form(name, form.extent() == Extent.WHOLE))
-                                        .onErrorReturn(Unreadable::isAboutOneObject, new Form(name, false))
-                                : Mono.just(new Form(name, name.isArchivedSegment())),
+                                        .map(form -> new Form(name, form.extent()))
+                                        .onErrorReturn(Unreadable::isAboutOneObject, new Form(name, null))
+                                : Mono.just(new Form(name, name.isArchivedSegment() ? Extent.WHOLE : Extent.PARTIAL)),
                         1))
                 .collectList();
     }

@@ -179,13 +179,20 @@ public final class Timelines {
 
     /**
      * Returns the first timeline that continues all WAL of this path's last timeline. Such a timeline began with a promotion of the newest state, and
-     * not with a restore to the past.
+     * not with a restore to the past. If it lacks its first segment, only the parent has the WAL of that segment, and it does not count.
      */
     public Optional<TimelinePath> continuing(TimelinePath path) {
         return forksOf(path)
                 .filter(next -> !isDeadEnd(next.timeline()) && !leaves(next, path.timeline()))
-                .filter(next -> parentsCopy(next).isEmpty())
+                .filter(next -> parentsCopy(next)
+                        .filter(copy -> !isOnOrAfter(next.timeline(), copy))
+                        .isEmpty())
                 .findFirst();
+    }
+
+    /** Whether this timeline or a later one has its own file for the positions of a segment. */
+    private boolean isOnOrAfter(TimelineId first, WalSegmentName segment) {
+        return wal.timelines().tailSet(first).stream().anyMatch(later -> wal.contains(segment.withTimeline(later)));
     }
 
     /** Returns the old timeline's segment with the branch point, if the path's last timeline lacks its own first segment and the old one has that WAL. */

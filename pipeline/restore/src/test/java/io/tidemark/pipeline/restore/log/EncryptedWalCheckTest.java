@@ -209,8 +209,10 @@ final class EncryptedWalCheckTest {
         bench.repository.asFound(
                 OUTAGE, capture, encrypted(OUTAGE), facts -> facts.with("partial", new JsonPrimitive(true)));
 
-        assertThat(bench.plan(sources(), KeyChoice.ORIGINS).through())
-                .contains(Wal.segment(1, 5).toString());
+        assertThatThrownBy(() -> bench.plan(sources(), KeyChoice.ORIGINS))
+                .isInstanceOf(IntegrityFailed.class)
+                .hasMessageContaining(
+                        OUTAGE + ".partial is archived, but no history file says where timeline 1 was left");
         bench.repository.wal(1, 7, 7);
         assertThatThrownBy(() -> bench.plan(sources(), KeyChoice.ORIGINS))
                 .isInstanceOf(IntegrityFailed.class)
