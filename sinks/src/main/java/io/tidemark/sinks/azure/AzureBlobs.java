@@ -1,6 +1,5 @@
 package io.tidemark.sinks.azure;
 
-import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpPipelineBuilder;
 import com.azure.core.http.rest.PagedFlux;
 import com.azure.core.http.rest.PagedResponse;
@@ -19,6 +18,7 @@ import io.tidemark.sinks.LockRule;
 import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.cloud.CloudService;
 import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.cloud.CloudTools;
@@ -156,22 +156,17 @@ public final class AzureBlobs implements CloudService {
     }
 
     private Mono<Page> page(String prefix, Supplier<Flux<PagedResponse<BlobItem>>> pages) {
-        return Mono.defer(() -> pages.get().take(1).single())
-                .map(page -> {
-                    // Any other server's "200 OK" would look like an empty container.
-                    if (page.getHeaders().getValue(HttpHeaderName.X_MS_REQUEST_ID) == null) {
-                        throw new StoreUnsuitable(
-                                "List Blobs " + settings.where(prefix)
-                                        + ": the answer is not from Azure Blob Storage\nHINT: is azure.endpoint right?",
-                                null);
-                    }
-                    return new Page(
-                            page.getValue().stream().map(AzureBlobs::entry).toList(), page.getContinuationToken());
-                })
+        return Mono.defer(() -> Mono.fromDirect(pages.get().take(1)))
+                .switchIfEmpty(Mono.error(() -> new UnprovenAnswer(200, "has no page")))
+                .map(page ->
+                        new Page(page.getValue().stream().map(AzureBlobs::entry).toList(), page.getContinuationToken()))
                 .onErrorMap(error -> AzureFailure.of("List Blobs " + settings.where(prefix), error));
     }
 
     private static Entry entry(BlobItem item) {
+        if (item.getName() == null) {
+            throw new UnprovenAnswer(200, "lists a blob without its name");
+        }
         if (Boolean.TRUE.equals(item.isPrefix())) {
             return new Entry(item.getName(), 0, Instant.EPOCH);
         }

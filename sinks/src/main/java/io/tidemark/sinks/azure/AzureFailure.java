@@ -7,6 +7,7 @@ import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.cloud.Http;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -34,6 +35,9 @@ final class AzureFailure {
     static StoreException of(String what, Throwable error) {
         if (error instanceof StoreException known) {
             return known;
+        }
+        if (error instanceof UnprovenAnswer unproven) {
+            return unproven.failureOf(what);
         }
         if (!(error instanceof HttpResponseException answer) || answer.getResponse() == null) {
             return new StoreUnavailable(
@@ -83,7 +87,10 @@ final class AzureFailure {
                                 + "\nHINT: a key must belong to this account, a signature needs the permissions rcwdl, and an identity the role"
                                 + " Storage Blob Data Contributor. The account's firewall must also admit this host",
                         error);
-            case 416 -> new DamagedObject(said + "; the object is shorter than expected", error);
+            case 416 ->
+                code(error).isEmpty()
+                        ? new StoreUnavailable(said, error)
+                        : new DamagedObject(said + "; the object is shorter than expected", error);
             case 429, 503 -> StoreUnavailable.slowDown(said, error);
             case 408 -> new StoreUnavailable(said, error);
             default ->

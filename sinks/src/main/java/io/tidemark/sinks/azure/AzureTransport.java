@@ -4,7 +4,6 @@ import com.azure.core.http.HttpClient;
 import com.azure.core.http.HttpHeader;
 import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpHeaders;
-import com.azure.core.http.HttpMethod;
 import com.azure.core.http.HttpRequest;
 import com.azure.core.http.HttpResponse;
 import com.azure.core.util.DateTimeRfc1123;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Carries the SDK's requests: directs each to the configured address, lets {@link AzureLogin} sign it, and sends it. */
+/** Carries the SDK's requests: directs each to the configured address, lets {@link AzureLogin} sign it, sends it, and lets {@link AzureProof} check the answer. */
 final class AzureTransport implements HttpClient {
     /**
      * The address that the SDK is given. From a real one, it would guess whether the account's name is in the host or in the path, and guess
@@ -51,12 +50,11 @@ final class AzureTransport implements HttpClient {
                                         HttpHeaderName.fromString("x-ms-date"),
                                         DateTimeRfc1123.toRfc1123String(
                                                 clock.instant().atOffset(ZoneOffset.UTC))),
-                        request -> isDownload(given) ? http.stream(converted(request)) : http.send(converted(request)))
+                        request -> AzureProof.isDownload(given)
+                                ? http.stream(converted(request))
+                                : http.send(converted(request)))
+                .flatMap(answer -> AzureProof.proven(given, answer))
                 .map(answer -> new Received(given, answer));
-    }
-
-    private static boolean isDownload(HttpRequest request) {
-        return request.getHttpMethod() == HttpMethod.GET && request.getUrl().getQuery() == null;
     }
 
     private static java.net.http.HttpRequest converted(HttpRequest request) {

@@ -55,7 +55,11 @@ public interface CloudService {
     record Entry(String key, long sizeBytes, Instant modified) {}
 
     /** @param next null or empty after the last page. A page before it may have no entries */
-    record Page(List<Entry> entries, @Nullable String next) {}
+    record Page(List<Entry> entries, @Nullable String next) {
+        public boolean isLast() {
+            return next == null || next.isEmpty();
+        }
+    }
 
     /**
      * The answer to a get.

@@ -21,6 +21,7 @@ import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.StoredObject;
+import io.tidemark.sinks.answer.SentBytes;
 import io.tidemark.sinks.cloud.CloudService.Content;
 import io.tidemark.sinks.cloud.CloudService.Entry;
 import io.tidemark.sinks.upload.PartPlan;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.SynchronousSink;
@@ -69,17 +71,8 @@ public final class CloudStore implements ObjectStore {
     @Override
     public Flux<ByteBuf> get(ObjectName name) {
         return present(name, Mono.defer(() -> service.get(root + name, null)))
-                .flatMapMany(content -> content.length() < 0
-                                || content.range() != null && !content.range().equals(whole(content))
-                        ? refused(
-                                content,
-                                new StoreUnavailable(
-                                        getting(name) + "the answer does not say that it has the whole object", null))
-                        : bytes(name, content, content.length()));
-    }
-
-    private static String whole(Content content) {
-        return "bytes 0-" + (content.length() - 1) + "/" + content.length();
+                .flatMapMany(content ->
+                        bytes(name, content, content.length(), sent(content).whyNotWhole(getting(name))));
     }
 
     @Override
@@ -90,45 +83,31 @@ public final class CloudStore implements ObjectStore {
                             ? Flux.error(beyond(name, range, "the object has " + object.sizeBytes()))
                             : Flux.empty());
         }
-        String expected = "bytes " + range.offset() + "-" + (range.end() - 1) + "/";
         return present(name, Mono.defer(() -> service.get(root + name, range)))
-                .flatMapMany(content -> isExactly(range, expected, content)
-                        ? bytes(name, content, range.length())
-                        : refused(
-                                content,
-                                beyond(
-                                        name,
-                                        range,
-                                        "the store returned "
-                                                + (content.range() == null
-                                                        ? content.length() + " bytes"
-                                                        : content.range()))));
+                .flatMapMany(content ->
+                        bytes(name, content, range.length(), sent(content).whyNot(range, getting(name))));
     }
 
-    /** A server may answer a request for all bytes with the whole object, which has no Content-Range. */
-    private static boolean isExactly(ByteRange range, String expected, Content content) {
-        return content.range() == null
-                ? range.offset() == 0 && content.length() == range.length()
-                : content.range().startsWith(expected);
+    private static SentBytes sent(Content content) {
+        return new SentBytes(content.length(), content.range());
     }
 
     private <T> Mono<T> present(ObjectName name, Mono<T> answer) {
-        return answer.switchIfEmpty(Mono.error(() -> new ObjectMissing(getting(name) + "no such object", null)));
+        return answer.switchIfEmpty(Mono.error(() -> new ObjectMissing(getting(name) + ": no such object", null)));
     }
 
-    /** Ends an answer that is of no use. Without a subscriber, its connection would stay open. */
-    private static Flux<ByteBuf> refused(Content content, StoreException why) {
-        return content.bytes().take(1).onErrorComplete().thenMany(Flux.error(why));
-    }
-
-    private Flux<ByteBuf> bytes(ObjectName name, Content content, long length) {
+    private Flux<ByteBuf> bytes(ObjectName name, Content content, long length, @Nullable StoreException refusal) {
+        if (refusal != null) {
+            // Without a subscriber, the connection of the answer would stay open.
+            return content.bytes().take(1).onErrorComplete().thenMany(Flux.error(refusal));
+        }
         AtomicLong left = new AtomicLong(length);
         Supplier<StoreException> otherLength = () -> new StoreUnavailable(
-                getting(name) + "the answer announced " + length + " bytes, but had a different length", null);
+                getting(name) + ": the answer announced " + length + " bytes, but had a different length", null);
         return content.bytes()
                 .onErrorMap(
                         error -> !(error instanceof StoreException),
-                        error -> new StoreUnavailable(getting(name) + "the answer was interrupted: " + error, error))
+                        error -> new StoreUnavailable(getting(name) + ": the answer was interrupted: " + error, error))
                 .<ByteBuf>handle((bytes, sink) -> {
                     if (left.addAndGet(-bytes.remaining()) < 0) {
                         sink.error(otherLength.get());
@@ -140,11 +119,11 @@ public final class CloudStore implements ObjectStore {
     }
 
     private DamagedObject beyond(ObjectName name, ByteRange range, String answered) {
-        return new DamagedObject(getting(name) + range + " were requested, but " + answered, null);
+        return new DamagedObject(getting(name) + ": " + range + " were requested, but " + answered, null);
     }
 
     private String getting(ObjectName name) {
-        return "get " + settings.where(root + name) + ": ";
+        return "get " + settings.where(root + name);
     }
 
     @Override

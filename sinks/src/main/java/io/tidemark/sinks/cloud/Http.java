@@ -3,6 +3,8 @@ package io.tidemark.sinks.cloud;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.answer.AnswerProof;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -90,6 +93,18 @@ public final class Http {
     public record Answer(int status, HttpHeaders headers, Flux<ByteBuffer> body) {
         public @Nullable String header(String name) {
             return headers.firstValue(name).orElse(null);
+        }
+
+        public AnswerProof proof() {
+            return new AnswerProof(status, headers::firstValue);
+        }
+
+        /** Returns this answer, or ends it and fails with the {@link UnprovenAnswer} that the check throws. */
+        public Mono<Answer> provenBy(Consumer<AnswerProof> check) {
+            return Mono.fromRunnable(() -> check.accept(proof()))
+                    .thenReturn(this)
+                    // Without a subscriber of the body, the connection would stay open.
+                    .onErrorResume(unproven -> body.take(1).onErrorComplete().then(Mono.error(unproven)));
         }
 
         public Mono<String> text() {

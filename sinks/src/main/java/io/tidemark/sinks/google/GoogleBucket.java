@@ -9,6 +9,7 @@ import io.tidemark.sinks.LockRule;
 import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.cloud.CloudService;
 import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.cloud.CloudTools;
@@ -26,6 +27,7 @@ import reactor.core.publisher.Mono;
 /** The requests to one bucket of Google Cloud Storage. */
 public final class GoogleBucket implements CloudService {
     private static final long PAGE = 1000;
+    private static final int DELETED = 204;
     private static final int NOT_FOUND = 404;
     private static final long SECONDS_OF_A_DAY = 86_400;
 
@@ -59,8 +61,14 @@ public final class GoogleBucket implements CloudService {
         }
         return requests.stream(request)
                 .flatMap(answer -> answer.status() / 100 == 2
-                        ? Mono.just(new Content(length(answer), answer.header("Content-Range"), answer.body()))
+                        ? content(key, answer)
                         : GoogleRequests.reply(answer).flatMap(reply -> absent("get", key, reply)));
+    }
+
+    private Mono<Content> content(String key, Http.Answer answer) {
+        return answer.provenBy(proof -> proof.hasContent().hasHeader("X-Goog-Generation"))
+                .map(proven -> new Content(length(proven), proven.header("Content-Range"), proven.body()))
+                .onErrorMap(UnprovenAnswer.class, unproven -> unproven.failureOf("get " + settings.where(key)));
     }
 
     private static long length(Http.Answer answer) {
@@ -76,15 +84,18 @@ public final class GoogleBucket implements CloudService {
         return requests.send(requests.request(storage -> storage.objects().get(settings.bucket(), key)))
                 .flatMap(reply -> reply.status() == NOT_FOUND
                         ? listedInstead(key, reply)
-                        : Mono.just(
-                                entry(reply.as(StorageObject.class, "storage#object", "stat " + settings.where(key)))));
+                        : Mono.just(entry(reply.asObject(key, "stat " + settings.where(key)))));
     }
 
+    /** Emulators answer with another status than 204. Then a look at the object decides. */
     @Override
     public Mono<Void> delete(String key) {
         return requests.send(requests.request(storage -> storage.objects().delete(settings.bucket(), key))
                         .DELETE())
-                .flatMap(reply -> reply.status() / 100 == 2 ? Mono.empty() : absent("delete", key, reply));
+                .filter(reply -> reply.status() != DELETED)
+                .flatMap(reply -> reply.status() / 100 == 2
+                        ? stat(key).flatMap(still -> Mono.error(reply.failure("delete " + settings.where(key))))
+                        : absent("delete", key, reply));
     }
 
     /** Completes empty if the answer means that the object is absent, and fails otherwise. */
@@ -97,11 +108,14 @@ public final class GoogleBucket implements CloudService {
                 : Mono.error(reply.failure(what));
     }
 
-    /** A missing bucket and a proxy answer 404 too. Unless the answer names the object, a listing must show that it is absent. */
+    /** A missing bucket and a proxy answer 404 too. Unless the answer names the object, a listing must show that it is absent. Its first pages may be empty. */
     private Mono<Entry> listedInstead(String key, Reply notFound) {
         return notFound.message().startsWith("No such object: ")
                 ? Mono.empty()
                 : page(key, "", null, 1)
+                        .expand(page -> page.entries().isEmpty() && !page.isLast()
+                                ? page(key, "", page.next(), 1)
+                                : Mono.empty())
                         .flatMapIterable(Page::entries)
                         .filter(entry -> entry.key().equals(key))
                         .next();

@@ -5,7 +5,7 @@ import com.google.api.client.json.GenericJson;
 import com.google.api.client.json.gson.GsonFactory;
 import com.google.api.services.storage.Storage;
 import com.google.api.services.storage.StorageRequest;
-import com.google.gson.JsonElement;
+import com.google.api.services.storage.model.StorageObject;
 import com.google.gson.JsonParser;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.DamagedObject;
@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -48,39 +49,68 @@ final class GoogleRequests {
 
         /** Returns the error's message, from JSON or, as for a download, from plain text. */
         String message() {
+            return Http.printable(errorField("message").orElse(text));
+        }
+
+        /** Returns whether the answer has this status, and is an error of the service itself. A status alone may be that of a proxy. */
+        boolean isError(int code) {
+            return status() == code && errorField("code").equals(Optional.of(String.valueOf(code)));
+        }
+
+        private Optional<String> errorField(String name) {
             try {
-                JsonElement message = JsonParser.parseString(text)
+                return Optional.of(JsonParser.parseString(text)
                         .getAsJsonObject()
                         .getAsJsonObject("error")
-                        .get("message");
-                return Http.printable(message.getAsString());
+                        .get(name)
+                        .getAsString());
             } catch (RuntimeException noJson) {
-                return Http.printable(text);
+                return Optional.empty();
             }
         }
 
         /**
-         * Returns the resource of a successful answer, and throws the error of any other.
+         * Returns the resource of a successful answer, and throws the error of any other. Only an upload ends with 201.
          *
          * @param kind Google's name for the resource. Without it, any other server's "200 OK" could pass for an empty listing
          */
         <T extends GenericJson> T as(Class<T> type, String kind, String what) {
-            if (status() / 100 != 2) {
+            if (status() != 200 && status() != 201) {
                 throw failure(what);
             }
+            T resource;
             try {
-                T resource = GsonFactory.getDefaultInstance().fromString(text, type);
-                if (kind.equals(resource.get("kind"))) {
-                    return resource;
-                }
-                throw new IOException("it is not a " + kind);
+                // Google's own parser takes the end of the text for the end of the document.
+                resource = JsonParser.parseString(text).isJsonObject()
+                        ? GsonFactory.getDefaultInstance().fromString(text, type)
+                        : null;
             } catch (IOException | RuntimeException e) {
                 throw new StoreUnavailable(
                         what + ": the answer cannot be read: " + Http.printable(String.valueOf(e.getMessage())), e);
             }
+            if (resource == null || !kind.equals(resource.get("kind"))) {
+                throw unproven(what, "is not a " + kind);
+            }
+            return resource;
+        }
+
+        /** Returns the metadata of an object, which must be the one with this key. */
+        StorageObject asObject(String key, String what) {
+            StorageObject object = as(StorageObject.class, "storage#object", what);
+            if (!key.equals(object.getName())) {
+                throw unproven(what, "does not name the object");
+            }
+            return object;
+        }
+
+        StoreUnavailable unproven(String what, String fault) {
+            return head.proof().lacking(fault).failureOf(what);
         }
 
         StoreException failure(String what) {
+            if (status() / 100 == 2) {
+                return unproven(what, "is not the one that the service gives");
+            }
             String said = what + ": " + status() + " " + message();
             return switch (status()) {
                 // The bytes were damaged on their way.
@@ -101,8 +131,12 @@ final class GoogleRequests {
                                     null);
                 case 404 ->
                     new StoreUnsuitable(said + "\nHINT: is gcs.bucket right? tidemark does not create buckets", null);
-                case 408, 409 -> new StoreUnavailable(said, null);
-                case 416 -> new DamagedObject(said + "; the object is shorter than expected", null);
+                case 408, 409, 412 -> new StoreUnavailable(said, null);
+                // The service sends this error of a download as plain text or as XML.
+                case 416 ->
+                    text.toLowerCase(Locale.ROOT).contains("<html")
+                            ? new StoreUnavailable(said, null)
+                            : new DamagedObject(said + "; the object is shorter than expected", null);
                 case 429, 503 -> StoreUnavailable.slowDown(said, null);
                 default -> status() >= 500 ? new StoreUnavailable(said, null) : new StoreUnsuitable(said, null);
             };

@@ -107,10 +107,10 @@ final class GoogleUpload implements UploadRequests<PutOutcome> {
                         .POST(HttpRequest.BodyPublishers.ofString(json(metadata())))))
                 .map(reply -> {
                     String session = reply.head().header("Location");
-                    if (reply.status() == TAKEN) {
+                    if (reply.isError(TAKEN)) {
                         throw new Ended(Mono.just(PutOutcome.PRESENT));
                     }
-                    if (reply.status() / 100 != 2 || session == null) {
+                    if (reply.status() != 200 || session == null) {
                         throw reply.failure(what);
                     }
                     // The token goes to the configured address only, whatever host the answer names.
@@ -138,7 +138,7 @@ final class GoogleUpload implements UploadRequests<PutOutcome> {
                             position.last() ? request.header("X-Goog-Hash", "crc32c=" + checksum) : request);
                 })
                 .map(reply -> {
-                    if (reply.status() == TAKEN) {
+                    if (reply.isError(TAKEN)) {
                         throw new Ended(Mono.just(PutOutcome.PRESENT));
                     }
                     if (reply.status() == 404
@@ -176,10 +176,14 @@ final class GoogleUpload implements UploadRequests<PutOutcome> {
     }
 
     private PutOutcome outcome(Reply reply, String checksum, long size) {
-        if (reply.status() == TAKEN) {
+        if (reply.isError(TAKEN)) {
             return PutOutcome.PRESENT;
         }
-        StorageObject made = reply.as(StorageObject.class, "storage#object", what);
+        StorageObject made = reply.asObject(key, what);
+        // An empty object may come without its size.
+        if (made.getSize() == null && size > 0) {
+            throw reply.unproven(what, "has no size");
+        }
         long stored = made.getSize() == null ? 0 : made.getSize().longValue();
         if (stored != size || made.getCrc32c() != null && !made.getCrc32c().equals(checksum)) {
             throw new DamagedObject(

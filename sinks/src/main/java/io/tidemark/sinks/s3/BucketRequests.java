@@ -9,6 +9,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.s3.S3Failure.Request;
 import java.util.List;
 import java.util.Locale;
@@ -26,10 +27,8 @@ import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListPartsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * Requests about the bucket, not about one object: its lifecycle rules, and its unfinished uploads.
@@ -86,6 +85,32 @@ final class BucketRequests {
                 .defaultIfEmpty(false);
     }
 
+    /**
+     * Aborts a multipart upload. Does nothing if there is none. Some stores answer with another status than 204, and then the upload must be
+     * gone when its parts are asked for.
+     */
+    Mono<Void> abortUpload(String key, String id) {
+        MultipartUpload upload = MultipartUpload.builder().key(key).uploadId(id).build();
+        return requests.call(
+                        new Request("s3:AbortMultipartUpload", requests.where(key)),
+                        () -> client.abortMultipartUpload(request -> request.bucket(bucket)
+                                .key(key)
+                                .uploadId(id)
+                                .requestPayer(requests.payer())
+                                .overrideConfiguration(within(QUICK))))
+                .then()
+                .onErrorComplete(BucketRequests::isGone)
+                .onErrorResume(
+                        UnprovenAnswer::hasCaused,
+                        unproven -> parts(upload, null)
+                                .onErrorMap(StoreException.class, unknown -> unproven)
+                                .flatMap(still -> Mono.error(unproven)));
+    }
+
+    private static boolean isGone(Throwable error) {
+        return S3Failure.hasCode(error, "NoSuchUpload", "NoSuchKey");
+    }
+
     /** Returns a page of the upload's parts, or nothing if the upload is gone. */
     private Mono<ListPartsResponse> parts(MultipartUpload upload, @Nullable Integer marker) {
         return requests.read(
@@ -96,7 +121,7 @@ final class BucketRequests {
                                 .partNumberMarker(marker)
                                 .requestPayer(requests.payer())
                                 .overrideConfiguration(within(QUICK))))
-                .onErrorResume(error -> error.getCause() instanceof NoSuchUploadException, gone -> Mono.empty());
+                .onErrorComplete(BucketRequests::isGone);
     }
 
     private Flux<MultipartUpload> uploads(@Nullable String prefix) {
@@ -127,8 +152,7 @@ final class BucketRequests {
                                 request -> request.bucket(bucket).overrideConfiguration(within(QUICK))))
                 .map(answer -> answer.rules())
                 .onErrorResume(
-                        error -> error.getCause() instanceof S3Exception answer
-                                && S3Failure.code(answer).equals("NoSuchLifecycleConfiguration"),
+                        error -> S3Failure.hasCode(error, "NoSuchLifecycleConfiguration"),
                         none -> Mono.just(List.of()));
     }
 
@@ -141,7 +165,8 @@ final class BucketRequests {
                 .expand(page ->
                         Boolean.TRUE.equals(page.isTruncated()) ? tiering(page.nextContinuationToken()) : Mono.empty())
                 .concatMapIterable(page -> page.intelligentTieringConfigurationList(), 1)
-                .onErrorComplete(StoreUnsuitable.class);
+                // An error without a code may be that of a proxy.
+                .onErrorComplete(error -> error instanceof StoreUnsuitable && !S3Failure.hasCode(error, ""));
     }
 
     private Mono<ListBucketIntelligentTieringConfigurationsResponse> tiering(@Nullable String token) {
@@ -164,8 +189,7 @@ final class BucketRequests {
                         String.valueOf(rule.modeAsString()).toLowerCase(Locale.ROOT),
                         Objects.requireNonNullElse(rule.days(), 0)
                                 + 365L * Objects.requireNonNullElse(rule.years(), 0)))
-                .onErrorComplete(error -> error.getCause() instanceof S3Exception answer
-                        && S3Failure.code(answer).equals("ObjectLockConfigurationNotFoundError"));
+                .onErrorComplete(error -> S3Failure.hasCode(error, "ObjectLockConfigurationNotFoundError"));
     }
 
     /**

@@ -55,16 +55,17 @@ final class EarlierStore implements ObjectStore {
 
     @Override
     public Flux<ByteBuf> get(ObjectName name) {
-        return required(name).flatMapMany(version -> present.whole(name, read(version, null)));
+        return required(name).flatMapMany(version -> new S3Download(requests, name).whole(read(version, null)));
     }
 
     @Override
     public Flux<ByteBuf> get(ObjectName name, ByteRange range) {
+        S3Download download = new S3Download(requests, name);
         return required(name).flatMapMany(version -> {
             if (range.end() > version.sizeBytes()) {
-                return Flux.error(present.beyond(name, range, "the object has " + version.sizeBytes()));
+                return Flux.error(download.beyond(range, "the object has " + version.sizeBytes()));
             }
-            return range.length() == 0 ? Flux.empty() : present.part(name, range, header -> read(version, header));
+            return range.length() == 0 ? Flux.empty() : download.part(range, header -> read(version, header));
         });
     }
 

@@ -6,11 +6,13 @@ import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreFull;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -108,6 +110,10 @@ final class S3Failure {
         if (known != null) {
             return known;
         }
+        UnprovenAnswer unproven = caused(error, UnprovenAnswer.class);
+        if (unproven != null) {
+            return unproven.failureOf(start(asked));
+        }
         if (error instanceof S3Exception answered) {
             return answered(asked, withoutSecrets(answered));
         }
@@ -137,6 +143,12 @@ final class S3Failure {
     static String code(S3Exception answer) {
         AwsErrorDetails details = answer.awsErrorDetails();
         return details == null || details.errorCode() == null ? "" : details.errorCode();
+    }
+
+    /** Returns whether the store has answered with one of these codes. A status alone may be that of a proxy. */
+    static boolean hasCode(Throwable failure, String... codes) {
+        return failure.getCause() instanceof S3Exception answer
+                && List.of(codes).contains(code(answer));
     }
 
     /** Returns whether other credentials might be accepted. An answer to HEAD has no code; its status is 400 if a token has expired. */

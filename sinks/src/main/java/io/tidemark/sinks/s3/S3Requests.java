@@ -5,7 +5,7 @@ import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreException;
-import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.s3.S3Failure.Request;
 import io.tidemark.sinks.upload.Part;
 import java.time.Duration;
@@ -24,8 +24,6 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.RequestPayer;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -39,7 +37,6 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
  */
 final class S3Requests {
     private static final String NONE = "*";
-    private static final int PRECONDITION_FAILED = 412;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
 
@@ -78,6 +75,10 @@ final class S3Requests {
 
     String root() {
         return root;
+    }
+
+    ObjectListing listing() {
+        return new ObjectListing(client, settings.bucket(), this);
     }
 
     String key(ObjectName name) {
@@ -229,23 +230,6 @@ final class S3Requests {
                         .overrideConfiguration(within(LONG)))));
     }
 
-    /** Aborts a multipart upload. Does nothing if there is none. */
-    Mono<Void> abortUpload(String key, String upload) {
-        return call(
-                        new Request("s3:AbortMultipartUpload", where(key)),
-                        () -> client.abortMultipartUpload(request -> request.bucket(settings.bucket())
-                                .key(key)
-                                .uploadId(upload)
-                                .requestPayer(payer())
-                                .overrideConfiguration(within(QUICK))))
-                .onErrorResume(
-                        error -> error.getCause() instanceof S3Exception answer
-                                && (answer.statusCode() == NOT_FOUND
-                                        && !S3Failure.code(answer).equals("NoSuchBucket")),
-                        gone -> Mono.empty())
-                .then();
-    }
-
     /** @param range in the form of the HTTP header; null for the whole object */
     Mono<ReadObject> get(ObjectName name, @Nullable String range) {
         String key = key(name);
@@ -260,7 +244,7 @@ final class S3Requests {
                                 transformers.get())))
                 .onErrorResume(
                         S3Requests::isForbidden,
-                        refused -> requireListed(key, refused)
+                        refused -> requireUnlisted(key, refused)
                                 .then(Mono.error(() -> new ObjectMissing(
                                         "GetObject " + where(key)
                                                 + ": no such object: the store says \"access denied\", and"
@@ -279,13 +263,11 @@ final class S3Requests {
      * cannot be listed. For a missing key, stores answer "access denied" to everybody who may not list the bucket. Some (Ceph)
      * do so even if the account may list the keys below the root.
      */
-    private Mono<Void> requireListed(String key, Throwable refused) {
-        return page(key, null, null, 1)
+    private Mono<Void> requireUnlisted(String key, Throwable refused) {
+        return listing()
+                .has(key)
                 .onErrorMap(StoreException.class, unknown -> refused)
-                .flatMap(page ->
-                        page.contents().stream().anyMatch(object -> object.key().equals(key))
-                                ? Mono.error(refused)
-                                : Mono.empty());
+                .flatMap(listed -> listed ? Mono.error(refused) : Mono.empty());
     }
 
     /** Translates an error that came while a body was read. */
@@ -299,63 +281,37 @@ final class S3Requests {
 
     /**
      * Returns the head of an object, or nothing if the store certainly has no such object. An answer to HEAD has no body, so a
-     * 404 may also mean that the bucket is missing. Therefore this checks the bucket, too.
+     * 404 may also come from a proxy, or mean that the bucket is missing. Therefore a listing must confirm it.
      */
     Mono<HeadObjectResponse> head(ObjectName name) {
         return head(key(name));
     }
 
     Mono<HeadObjectResponse> head(String key) {
-        return read(
-                        asksFor(key),
-                        () -> client.headObject(request -> request.bucket(settings.bucket())
-                                .key(key)
-                                .requestPayer(payer())
-                                .overrideConfiguration(within(QUICK))))
-                .onErrorResume(
-                        error -> error.getCause() instanceof S3Exception answer && answer.statusCode() == NOT_FOUND,
-                        missing -> requireBucket().then(Mono.empty()))
-                .onErrorResume(
-                        S3Requests::isForbidden,
-                        refused -> requireListed(key, refused).then(Mono.empty()));
-    }
-
-    /**
-     * Completes if the bucket exists and the keys below the root may be listed. HeadBucket would not do: policies that allow
-     * listings only below a prefix refuse it.
-     */
-    Mono<Void> requireBucket() {
-        return page(root, null, null, 1).then();
-    }
-
-    /**
-     * Returns the first page of a listing.
-     *
-     * @param after the name behind which the listing begins; empty for all
-     */
-    Mono<ListObjectsV2Response> list(String prefix, String after) {
-        return page(root + prefix, after.isEmpty() ? null : root + after, null, null);
-    }
-
-    /** Returns the next page of a listing. */
-    Mono<ListObjectsV2Response> listOn(String prefix, String token) {
-        return page(root + prefix, null, token, null);
-    }
-
-    /** @param most the longest page; null for the store's own limit */
-    private Mono<ListObjectsV2Response> page(
-            String prefix, @Nullable String after, @Nullable String token, @Nullable Integer most) {
-        return read(
-                new Request("s3:ListBucket", where(prefix)),
-                () -> client.listObjectsV2(request -> request.bucket(settings.bucket())
-                        .prefix(prefix)
-                        .startAfter(after)
-                        .continuationToken(token)
-                        .maxKeys(most)
+        Mono<HeadObjectResponse> head = read(
+                asksFor(key),
+                () -> client.headObject(request -> request.bucket(settings.bucket())
+                        .key(key)
                         .requestPayer(payer())
                         .overrideConfiguration(within(QUICK))));
+        // A key that is listed after a 404 may have been stored just now.
+        Mono<HeadObjectResponse> again = head.onErrorMap(
+                S3Requests::isNotFound,
+                missing -> new UnprovenAnswer(NOT_FOUND, "is about an object that the store lists")
+                        .failureOf("HeadObject " + where(key)));
+        return head.onErrorResume(
+                        S3Requests::isNotFound,
+                        missing -> listing().has(key).flatMap(listed -> listed ? again : Mono.empty()))
+                .onErrorResume(
+                        S3Requests::isForbidden,
+                        refused -> requireUnlisted(key, refused).then(Mono.empty()));
     }
 
+    private static boolean isNotFound(Throwable error) {
+        return error.getCause() instanceof S3Exception answer && answer.statusCode() == NOT_FOUND;
+    }
+
+    /** Some stores answer with another status than 204. Then a listing decides. */
     Mono<Void> delete(ObjectName name) {
         String key = key(name);
         return call(
@@ -364,8 +320,9 @@ final class S3Requests {
                                 .key(key)
                                 .requestPayer(payer())
                                 .overrideConfiguration(within(QUICK))))
-                .onErrorResume(error -> error.getCause() instanceof NoSuchKeyException, alreadyGone -> Mono.empty())
-                .then();
+                .then()
+                .onErrorComplete(error -> S3Failure.hasCode(error, "NoSuchKey"))
+                .onErrorResume(UnprovenAnswer::hasCaused, unproven -> requireUnlisted(key, unproven));
     }
 
     /** @param bypass whether the new lock may replace one in the mode GOVERNANCE */
@@ -386,18 +343,12 @@ final class S3Requests {
     }
 
     /**
-     * Returns {@link PutOutcome#PRESENT} if the store refused the put because the name is taken. It says so with status 412, or
-     * with an error in the body of an answer with status 200, which it had begun before it checked the name.
+     * Returns {@link PutOutcome#PRESENT} if the store refused the put because the name is taken. Its error has status 412, or
+     * is in the body of an answer with status 200, which it had begun before it checked the name.
      */
     private static Mono<PutOutcome> onlyOnce(Mono<?> put) {
         return put.thenReturn(PutOutcome.CREATED)
-                .onErrorResume(
-                        StoreUnavailable.class,
-                        error -> error.getCause() instanceof S3Exception answer
-                                        && (answer.statusCode() == PRECONDITION_FAILED
-                                                || S3Failure.code(answer).equals("PreconditionFailed"))
-                                ? Mono.just(PutOutcome.PRESENT)
-                                : Mono.error(error));
+                .onErrorReturn(error -> S3Failure.hasCode(error, "PreconditionFailed"), PutOutcome.PRESENT);
     }
 
     private @Nullable String storageClass(ObjectName name) {

@@ -1,11 +1,9 @@
 package io.tidemark.sinks.s3;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ConditionTrial;
-import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.InvalidName;
 import io.tidemark.sinks.LaterPages;
 import io.tidemark.sinks.Leftover;
@@ -19,24 +17,21 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreCapabilities;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.StoredObject;
+import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.upload.PartPlan;
 import io.tidemark.sinks.upload.Upload;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.SynchronousSink;
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * Stores objects in an S3 bucket, below one root. Results arrive on the file scheduler, but the bytes of a {@code get} arrive
@@ -51,8 +46,6 @@ public final class S3Store implements ObjectStore {
     private static final int CONCURRENCY = 16;
     /** The limit of DeleteObjects. */
     private static final int DELETED_AT_ONCE = 1000;
-
-    private static final int RANGE_NOT_SATISFIABLE = 416;
 
     private final S3Requests requests;
     private final BucketRequests bucket;
@@ -94,7 +87,7 @@ public final class S3Store implements ObjectStore {
                                                 + " another store, or, if one node and nobody else will ever write,"
                                                 + " spell it out with the repository's s3.single-writer: <node>",
                                         e));
-        return requests.requireBucket().then(conditions).thenReturn(this);
+        return requests.listing().requireBucket().then(conditions).thenReturn(this);
     }
 
     @Override
@@ -108,8 +101,8 @@ public final class S3Store implements ObjectStore {
     }
 
     private Mono<PutOutcome> put(Upload.Object object) {
-        Mono<PutOutcome> upload =
-                Upload.of(new S3Upload(requests, object.name()), object, plan, tools.memory(), tools.partRetry());
+        Mono<PutOutcome> upload = Upload.of(
+                new S3Upload(requests, bucket, object.name()), object, plan, tools.memory(), tools.partRetry());
         return settings.write().condition() == WriteOptions.Condition.IF_NONE_MATCH
                 ? upload
                 : stat(object.name()).map(there -> PutOutcome.PRESENT).switchIfEmpty(upload);
@@ -117,93 +110,24 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public Flux<ByteBuf> get(ObjectName name) {
-        return whole(name, requests.get(name, null));
-    }
-
-    /** Returns the bytes of the answer to a request for a whole object. */
-    Flux<ByteBuf> whole(ObjectName name, Mono<ReadObject> request) {
-        return request.flatMapMany(answer -> bytes(name, answer, answer.head().contentLength()));
+        return new S3Download(requests, name).whole(requests.get(name, null));
     }
 
     @Override
     public Flux<ByteBuf> get(ObjectName name, ByteRange range) {
+        S3Download download = new S3Download(requests, name);
         if (range.length() == 0) {
             return stat(name)
                     .switchIfEmpty(Mono.error(() -> missing(name)))
                     .flatMapMany(object -> range.offset() > object.sizeBytes()
-                            ? Flux.error(beyond(name, range, "the object has " + object.sizeBytes()))
+                            ? Flux.error(download.beyond(range, "the object has " + object.sizeBytes()))
                             : Flux.empty());
         }
-        return part(name, range, header -> requests.get(name, header));
-    }
-
-    /**
-     * Returns the bytes of a range that is not empty.
-     *
-     * @param request sends the request with this value of the header Range
-     */
-    Flux<ByteBuf> part(ObjectName name, ByteRange range, Function<String, Mono<ReadObject>> request) {
-        return request.apply("bytes=" + range.offset() + "-" + (range.end() - 1))
-                .onErrorMap(
-                        error -> error.getCause() instanceof S3Exception answer
-                                && answer.statusCode() == RANGE_NOT_SATISFIABLE,
-                        error -> beyond(name, range, "the object has fewer"))
-                .flatMapMany(answer -> isExactly(range, answer.head())
-                        ? bytes(name, answer, range.length())
-                        : refused(name, range, answer));
-    }
-
-    private static boolean isExactly(ByteRange range, GetObjectResponse answer) {
-        String said = answer.contentRange();
-        return said != null && said.startsWith("bytes " + range.offset() + "-" + (range.end() - 1) + "/");
-    }
-
-    /** Reads the unwanted bytes and drops them, because cancelling in the middle of an answer would close the connection. */
-    private Flux<ByteBuf> refused(ObjectName name, ByteRange range, ReadObject answer) {
-        return answer.bytes()
-                .then()
-                .cast(ByteBuf.class)
-                .concatWith(Mono.error(() -> beyond(
-                        name, range, "the store returned " + answer.head().contentRange())));
-    }
-
-    private Flux<ByteBuf> bytes(ObjectName name, ReadObject answer, @Nullable Long length) {
-        if (length == null) {
-            return answer.bytes()
-                    .then()
-                    .cast(ByteBuf.class)
-                    .concatWith(Mono.error(() -> new DamagedObject(
-                            "GetObject " + requests.where(requests.key(name)) + ": the answer has no length", null)));
-        }
-        AtomicLong left = new AtomicLong(length);
-        return answer.bytes()
-                .onErrorMap(error -> requests.whileReading(name, error))
-                .<ByteBuf>handle((bytes, sink) -> {
-                    int size = bytes.remaining();
-                    if (left.addAndGet(-size) < 0) {
-                        sink.error(otherLength(name, length));
-                    } else if (size > 0) {
-                        sink.next(Unpooled.wrappedBuffer(bytes));
-                    }
-                })
-                .concatWith(Mono.defer(() -> left.get() == 0 ? Mono.empty() : Mono.error(otherLength(name, length))));
-    }
-
-    private io.tidemark.sinks.StoreUnavailable otherLength(ObjectName name, long length) {
-        return new io.tidemark.sinks.StoreUnavailable(
-                "GetObject " + requests.where(requests.key(name)) + ": the answer announced " + length
-                        + " bytes, but had a different length",
-                null);
+        return download.part(range, header -> requests.get(name, header));
     }
 
     private ObjectMissing missing(ObjectName name) {
         return new ObjectMissing("GetObject " + requests.where(requests.key(name)) + ": no such object", null);
-    }
-
-    DamagedObject beyond(ObjectName name, ByteRange range, String answered) {
-        return new DamagedObject(
-                "GetObject " + requests.where(requests.key(name)) + ": " + range + " were requested, but " + answered,
-                null);
     }
 
     @Override
@@ -220,9 +144,10 @@ public final class S3Store implements ObjectStore {
     public Flux<StoredObject> list(String prefix, String after) {
         return Flux.defer(() -> {
             ObjectName.requirePrefix(prefix);
-            return requests.list(prefix, after)
+            return requests.listing()
+                    .first(prefix, after)
                     .expand(page -> Boolean.TRUE.equals(page.isTruncated())
-                            ? LaterPages.page(() -> requests.listOn(prefix, page.nextContinuationToken()))
+                            ? LaterPages.page(() -> requests.listing().next(prefix, page.nextContinuationToken()))
                             : Mono.empty())
                     .concatMapIterable(page -> page.contents(), 1)
                     .<StoredObject>handle(new Sorted(requests.root())::next)
@@ -322,8 +247,7 @@ public final class S3Store implements ObjectStore {
             return Mono.error(
                     () -> new InvalidName("not a multipart upload of this store: " + leftover.description(), null));
         }
-        return requests.abortUpload(
-                leftover.id().substring(0, end), leftover.id().substring(end + 1));
+        return bucket.abortUpload(leftover.id().substring(0, end), leftover.id().substring(end + 1));
     }
 
     @Override
@@ -335,10 +259,21 @@ public final class S3Store implements ObjectStore {
         return requests.head(name)
                 .switchIfEmpty(Mono.error(() -> missing(name)))
                 .filter(found -> !isLocked(found, until))
-                .flatMap(found -> requests.retain(name, lock, until, /* bypass= */ false)
+                .flatMap(found -> lock(name, lock, until, /* bypass= */ false)
                         .onErrorResume(
                                 error -> isRefusal(error) && hasOtherMode(found, lock),
                                 refusal -> changeMode(name, lock, until, refusal)));
+    }
+
+    /** The answer has no field of its own. If it may not be the store's, the object must show the lock, perhaps in whole seconds. */
+    private Mono<Void> lock(ObjectName name, WriteOptions.Lock lock, Instant until, boolean bypass) {
+        return requests.retain(name, lock, until, bypass)
+                .onErrorResume(
+                        UnprovenAnswer::hasCaused,
+                        unproven -> requests.head(name)
+                                .filter(found -> isLocked(found, until.truncatedTo(ChronoUnit.SECONDS)))
+                                .switchIfEmpty(Mono.error(unproven))
+                                .then());
     }
 
     /** Stores refuse another mode for a locked object with different errors, which do not name the mode. */
@@ -348,7 +283,7 @@ public final class S3Store implements ObjectStore {
                     "the object is locked in the mode COMPLIANCE, but object-lock.mode is governance", refusal));
         }
         // The new lock is longer and stricter, but any change of the mode counts as a bypass of the old one.
-        return requests.retain(name, lock, until, /* bypass= */ true)
+        return lock(name, lock, until, /* bypass= */ true)
                 .onErrorMap(
                         S3Store::isRefusal,
                         error -> new AccessRefused(

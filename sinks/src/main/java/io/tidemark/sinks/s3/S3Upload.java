@@ -12,7 +12,7 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /** The requests that upload one object to S3. */
-record S3Upload(S3Requests requests, ObjectName name) implements UploadRequests<CompletedPart> {
+record S3Upload(S3Requests requests, BucketRequests bucket, ObjectName name) implements UploadRequests<CompletedPart> {
     private static final int MOST_IN_FLIGHT = 4;
 
     /** Returns a part as a request body, which the client may read several times. */
@@ -52,7 +52,7 @@ record S3Upload(S3Requests requests, ObjectName name) implements UploadRequests<
 
     @Override
     public Mono<Void> abort(String upload) {
-        return requests.abortUpload(requests.key(name), upload);
+        return bucket.abortUpload(requests.key(name), upload);
     }
 
     /**

@@ -43,7 +43,10 @@ import reactor.core.publisher.Mono;
 final class AzureBlobsTest {
     private static final ObjectName NAME = ObjectName.of("object");
     private static final String TIME = "Sat, 26 Dec 2026 10:00:00 GMT";
-    private static final Reply CREATED = Reply.of(201, "").with("x-ms-request-server-encrypted", "true");
+    private static final Reply CREATED = Reply.of(201, "")
+            .with("ETag", "\"1\"")
+            .with("x-ms-request-id", "1")
+            .with("x-ms-request-server-encrypted", "true");
     private static final Reply THERE = Reply.of(200, "")
             .with("Content-Length", "1")
             .with("Last-Modified", TIME)
@@ -188,7 +191,10 @@ final class AzureBlobsTest {
 
     @Test
     void get_thatIsCut_failsAndIsNotRepeated() {
-        server.then(Reply.of(200, new byte[100_000]).with("ETag", "1").cutAfter(50_000));
+        server.then(Reply.of(200, new byte[100_000])
+                .with("ETag", "1")
+                .with("x-ms-blob-type", "BlockBlob")
+                .cutAfter(50_000));
 
         assertThatThrownBy(() -> store.get(NAME).doOnNext(ByteBuf::release).blockLast())
                 .isInstanceOf(StoreUnavailable.class);

@@ -110,6 +110,25 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
+    void notFound_forAnObjectThatIsListedAfterAnEmptyPage_isNoAbsence() {
+        put("object", bytes("x"));
+        server.then(
+                Reply.of(404, "Not Found"), Reply.of(200, "{\"kind\": \"storage#objects\", \"nextPageToken\": \"a\"}"));
+
+        assertThat(stat("object")).isNotNull();
+    }
+
+    @Test
+    void delete_withAnotherStatus_countsIfTheObjectIsGone() {
+        put("object", bytes("x"));
+        server.then(call -> service.apply(call).status() == 204 ? Reply.of(200, "null") : Reply.of(500, ""));
+
+        now(store().delete(NAME).thenReturn("deleted"));
+
+        assertThat(names("")).isEmpty();
+    }
+
+    @Test
     void list_withAnEmptyPageInTheMiddle_goesOn_butAnotherServersAnswerIsNoListing() {
         put("object", bytes("x"));
         server.then(Reply.of(200, "{\"kind\": \"storage#objects\", \"nextPageToken\": \"a\"}"));
@@ -196,7 +215,12 @@ final class GoogleBucketTest extends CloudContract {
         server.then(call -> service.apply(call).cutAfter(50_000));
         assertThatThrownBy(() -> read("object")).isInstanceOf(StoreUnavailable.class);
 
-        server.then(Reply.of(200, random(100)));
+        server.then(Reply.of(200, random(200)).with("X-Goog-Generation", "1"));
+        assertThatThrownBy(() -> collect(store().get(NAME, ByteRange.of(5, 100))))
+                .isInstanceOf(StoreUnavailable.class)
+                .hasMessageContaining("header Range");
+
+        server.then(Reply.of(200, random(100)).with("X-Goog-Generation", "1"));
         assertThatThrownBy(() -> collect(store().get(NAME, ByteRange.of(5, 100))))
                 .isInstanceOf(DamagedObject.class);
     }
@@ -283,6 +307,10 @@ final class GoogleBucketTest extends CloudContract {
                 .isInstanceOf(AccessRefused.class)
                 .hasMessageContaining("invalid_grant");
         assertThatThrownBy(() -> tokenUsedBy(store)).isInstanceOf(StoreUnavailable.class);
+        for (String noToken : List.of("", "{}", "{\"access_token\": \"cut", "<html>Back soon</html>")) {
+            tokens.then(Reply.of(200, noToken).with("Content-Type", "application/json"));
+            assertThatThrownBy(() -> tokenUsedBy(store)).hasMessageContaining("no access token");
+        }
         assertThat(tokenUsedBy(store)).isEqualTo("t1");
     }
 

@@ -91,6 +91,8 @@ final class DeletedKeysTest {
                 : """
     <IsTruncated>true</IsTruncated><NextKeyMarker>%1$s</NextKeyMarker><NextContinuationToken>%1$s</NextContinuationToken>
     <DeleteMarker><Key>%1$s</Key>%2$s</DeleteMarker>""".formatted("p/prod/stream/dead%03d".formatted(page), made);
-        return ScriptedHttp.Reply.of(200, "<Result>" + content + "</Result>").with("x-amz-request-id", "1");
+        String root = call.parameter("list-type").isEmpty() ? "ListVersionsResult" : "ListBucketResult";
+        return ScriptedHttp.Reply.of(200, "<" + root + ">" + content + "</" + root + ">")
+                .with("x-amz-request-id", "1");
     }
 }

@@ -88,7 +88,7 @@ public final class ScriptedGcs implements Function<Call, Reply> {
             return Reply.of(204, "");
         }
         return media
-                ? media(kept.bytes(), call.header("Range"))
+                ? media(kept.bytes(), call.header("Range")).with("X-Goog-Generation", "1")
                 : Reply.of(200, kept.json().toString());
     }
 

@@ -217,6 +217,16 @@ public final class S3Fault {
             return with(exchange -> exchange.send(exchange.performWithout("if-none-match")));
         }
 
+        /** The server sends the whole object, like a store behind a proxy that removes the header. */
+        public S3Fault ignoresTheRange() {
+            return with(exchange -> exchange.send(exchange.performWithout("range")));
+        }
+
+        /** The server executes the request, and answers with this status and no body. */
+        public S3Fault succeedsWith(int status) {
+            return with(exchange -> exchange.send(exchange.perform().as(status).body(new byte[0])));
+        }
+
         /** The server lists uploads as MinIO does: it takes the prefix for a whole key, and finds no uploads without one. */
         public S3Fault takesThePrefixForAKey() {
             return with(exchange -> {

@@ -1,0 +1,46 @@
+package io.tidemark.sinks.testing.cloud;
+
+import io.netty.buffer.ByteBuf;
+import io.tidemark.sinks.ByteRange;
+import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
+
+/** The operations that all stores have, on one object of four bytes, for an {@link AnswerContract}. Each waits for its end. */
+public record StoreUses(ObjectStore store) {
+    public static final ObjectName NAME = ObjectName.of("a");
+    public static final String CONTENT = "abcd";
+
+    public void put() {
+        store.putIfAbsent(NAME, ObjectBody.of(new byte[4])).block();
+    }
+
+    public void putInParts() {
+        store.putInPartsIfAbsent(NAME, ObjectBody.of(new byte[4])).block();
+    }
+
+    public void get() {
+        store.get(NAME).doOnNext(ByteBuf::release).blockLast();
+    }
+
+    /** Reads the second and the third byte. */
+    public void getRange() {
+        store.get(NAME, ByteRange.of(1, 2)).doOnNext(ByteBuf::release).blockLast();
+    }
+
+    public void stat() {
+        store.stat(NAME).block();
+    }
+
+    public void list() {
+        store.list("").blockLast();
+    }
+
+    public void delete() {
+        store.delete(NAME).block();
+    }
+
+    public void lifecycle() {
+        store.lifecycle().blockLast();
+    }
+}
