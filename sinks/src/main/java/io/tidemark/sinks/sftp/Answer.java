@@ -1,5 +1,6 @@
 package io.tidemark.sinks.sftp;
 
+import io.tidemark.sinks.ObjectName;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,14 @@ sealed interface Answer {
 
     record Data(ByteBuffer bytes) implements Answer {}
 
-    record Names(List<Entry> entries) implements Answer {}
+    record Names(List<Entry> entries) implements Answer {
+        @Override
+        public boolean isComplete() {
+            return entries.stream()
+                    .allMatch(entry -> !ObjectName.isPart(entry.name())
+                            || entry.attributes().isComplete());
+        }
+    }
 
     record Entry(String name, Attributes attributes) {}
 
@@ -42,12 +50,22 @@ sealed interface Answer {
     /** @param type the bits of the mode that say what kind of file it is */
     record Attributes(int type, long size, Instant modified) implements Answer {
         boolean isFile() {
-            return type == 0100000 && size >= 0;
+            return type == 0100000;
+        }
+
+        @Override
+        public boolean isComplete() {
+            return type != 0 && (size >= 0 || !isFile());
         }
 
         boolean isDirectory() {
             return type == 0040000;
         }
+    }
+
+    /** Returns whether the answer has the optional fields that a store needs: the type of each file, and the size of a regular one. */
+    default boolean isComplete() {
+        return true;
     }
 
     default boolean is(int code) {

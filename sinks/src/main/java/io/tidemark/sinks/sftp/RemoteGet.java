@@ -75,6 +75,9 @@ final class RemoteGet {
     /** A server may return less than was asked for. Then the rest is asked for. */
     private Flux<Answer> piece(Answer.Handle file, long offset, int count) {
         return root.channel().ask(Request.read(file, offset, count)).flatMapMany(answer -> {
+            if (answer.is(Answer.Status.END)) {
+                return earlyEnd(file, offset, answer);
+            }
             int got = answer instanceof Answer.Data data ? data.bytes().remaining() : count;
             if (got == 0 || got > count) {
                 return Mono.just(new Answer.Status(
@@ -84,6 +87,18 @@ final class RemoteGet {
                     ? Mono.just(answer)
                     : piece(file, offset + got, count - got).startWith(answer);
         });
+    }
+
+    /** An early end means damage only if the size of the file confirms it. */
+    private Mono<Answer> earlyEnd(Answer.Handle file, long offset, Answer end) {
+        return root.channel()
+                .ask(Request.fstat(file))
+                .map(answer -> answer instanceof Answer.Attributes now && now.size() <= offset
+                        ? end
+                        : new Answer.Status(
+                                Answer.Status.INVALID,
+                                "the server says that the file ends at byte " + offset
+                                        + ", but its size does not confirm that"));
     }
 
     private ByteBuf buffer(Answer answer) {

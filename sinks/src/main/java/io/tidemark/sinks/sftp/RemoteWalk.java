@@ -2,12 +2,15 @@ package io.tidemark.sinks.sftp;
 
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
@@ -82,6 +85,52 @@ record RemoteWalk(RemoteRoot root, int pageEntries) {
                 }
             }
         };
+        return readAll(path, consider).thenMany(Flux.defer(() -> {
+            if (page.size() < pageEntries) {
+                return Flux.fromIterable(page.values());
+            }
+            String last = page.lastKey();
+            return Flux.<Answer.Entry>generate(sink -> {
+                        if (page.isEmpty()) {
+                            sink.complete();
+                        } else {
+                            sink.next(page.pollFirstEntry().getValue());
+                        }
+                    })
+                    .concatWith(Flux.defer(() -> entries(directory, wanted, last)));
+        }));
+    }
+
+    /** Most servers list "." even in an empty directory. On those, a directory without any name has ended too early. */
+    private Mono<Void> readAll(String path, Consumer<Answer.Entry> consider) {
+        AtomicBoolean hasNames = new AtomicBoolean();
+        return readIfThere(path, consider.andThen(entry -> hasNames.set(true)))
+                .then(Mono.defer(() -> hasNames.get() ? Mono.empty() : requireEmpty(path)));
+    }
+
+    /** The directory may be gone. Otherwise its parent, which cannot be empty, shows whether this server lists ".". */
+    private Mono<Void> requireEmpty(String path) {
+        AtomicBoolean hasNames = new AtomicBoolean();
+        AtomicBoolean hasDot = new AtomicBoolean();
+        return root.channel()
+                .ask(Request.lstat(path + "/."))
+                .filter(answer -> !answer.is(Answer.Status.NO_SUCH_FILE))
+                .delayUntil(there -> readIfThere(path + "/..", entry -> {
+                    hasNames.set(true);
+                    hasDot.compareAndSet(false, entry.name().equals("."));
+                }))
+                // The user need not be allowed to list the directory above the root.
+                .onErrorComplete(AccessRefused.class)
+                .filter(there -> hasDot.get() || !hasNames.get())
+                .flatMap(there -> Mono.error(endedEarly(path)));
+    }
+
+    private StoreUnavailable endedEarly(String path) {
+        return new StoreUnavailable(
+                "list " + root.server() + path + ": the server has reported the end of the directory too early", null);
+    }
+
+    private Mono<Void> readIfThere(String path, Consumer<Answer.Entry> consider) {
         return RemoteFile.reading(
                         root.channel(),
                         Request.openDirectory(path),
@@ -92,20 +141,7 @@ record RemoteWalk(RemoteRoot root, int pageEntries) {
                                         path,
                                         FIRST_READS,
                                         consider))
-                .thenMany(Flux.defer(() -> {
-                    if (page.size() < pageEntries) {
-                        return Flux.fromIterable(page.values());
-                    }
-                    String last = page.lastKey();
-                    return Flux.<Answer.Entry>generate(sink -> {
-                                if (page.isEmpty()) {
-                                    sink.complete();
-                                } else {
-                                    sink.next(page.pollFirstEntry().getValue());
-                                }
-                            })
-                            .concatWith(Flux.defer(() -> entries(directory, wanted, last)));
-                }));
+                .then();
     }
 
     private Mono<Void> read(Answer.Handle directory, String path, int reads, Consumer<Answer.Entry> consider) {
@@ -124,6 +160,8 @@ record RemoteWalk(RemoteRoot root, int pageEntries) {
             for (Answer answer : answers.subList(0, reads)) {
                 if (answer.is(Answer.Status.END)) {
                     ended = true;
+                } else if (ended && answer instanceof Answer.Names) {
+                    throw endedEarly(path);
                 } else {
                     root.expect(Answer.Names.class, answer, "list", path)
                             .entries()

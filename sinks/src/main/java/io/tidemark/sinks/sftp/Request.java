@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Predicate;
 
 /** One request of SFTP, in the form in which it is sent. A request is sent only once. */
 final class Request {
@@ -24,22 +25,30 @@ final class Request {
     private byte[] bytes = new byte[128];
     private int length = HEAD_BYTES;
 
+    /** What the server sends if the request succeeds. */
+    private final Class<? extends Answer> success;
+
     private Request(int type) {
+        this(type, Answer.Status.class);
+    }
+
+    private Request(int type, Class<? extends Answer> success) {
+        this.success = success;
         bytes[4] = (byte) type;
     }
 
     /** The first request. It has the version of the protocol in the place of its number. */
     static Request init() {
-        return new Request(1);
+        return new Request(1, Answer.Version.class);
     }
 
     static Request open(String path) {
-        return new Request(3).text(path).number(READ).number(0);
+        return new Request(3, Answer.Handle.class).text(path).number(READ).number(0);
     }
 
     /** Creates a file that does not exist yet, with mode 0600. */
     static Request create(String path) {
-        return new Request(3)
+        return new Request(3, Answer.Handle.class)
                 .text(path)
                 .number(WRITE_NEW)
                 .number(HAS_PERMISSIONS)
@@ -51,7 +60,7 @@ final class Request {
     }
 
     static Request read(Answer.Handle file, long offset, int count) {
-        return new Request(5).handle(file).offset(offset).number(count);
+        return new Request(5, Answer.Data.class).handle(file).offset(offset).number(count);
     }
 
     /** @param source lent; {@code count} of its bytes are read */
@@ -63,19 +72,19 @@ final class Request {
 
     /** Asks for the attributes of a path, and does not follow a link at its end. */
     static Request lstat(String path) {
-        return new Request(7).text(path);
+        return new Request(7, Answer.Attributes.class).text(path);
     }
 
     static Request fstat(Answer.Handle file) {
-        return new Request(8).handle(file);
+        return new Request(8, Answer.Attributes.class).handle(file);
     }
 
     static Request openDirectory(String path) {
-        return new Request(11).text(path);
+        return new Request(11, Answer.Handle.class).text(path);
     }
 
     static Request readDirectory(Answer.Handle directory) {
-        return new Request(12).handle(directory);
+        return new Request(12, Answer.Names.class).handle(directory);
     }
 
     static Request remove(String path) {
@@ -87,7 +96,7 @@ final class Request {
     }
 
     static Request stat(String path) {
-        return new Request(17).text(path);
+        return new Request(17, Answer.Attributes.class).text(path);
     }
 
     static Request link(String existing, String link) {
@@ -99,7 +108,14 @@ final class Request {
     }
 
     static Request freeSpace(String path) {
-        return new Request(200).text(FREE_SPACE).text(path);
+        return new Request(200, Answer.Extended.class).text(FREE_SPACE).text(path);
+    }
+
+    /** Returns the test of whether an answer can belong to this request. It does not keep the request's bytes in memory. */
+    Predicate<Answer> fitting() {
+        Class<? extends Answer> expected = success;
+        return answer -> answer instanceof Answer.Status && !answer.is(Answer.Status.OK)
+                || expected.isInstance(answer) && answer.isComplete();
     }
 
     /** Sets the number by which the answer names this request. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -33,13 +34,15 @@ final class SftpChannel {
 
     private static final long GREETING_SECONDS = 20;
 
-    private final Map<Integer, CompletableFuture<Answer>> waiting = new HashMap<>();
+    private final Map<Integer, Waiting> waiting = new HashMap<>();
     private final List<Request> unsent = new ArrayList<>();
     private final AtomicInteger users = new AtomicInteger();
     private final ExecutorService delivery = Executors.newSingleThreadExecutor(task -> thread("sftp-answers", task));
     private int nextId = VERSION;
     private @Nullable String ended;
     private volatile Set<String> extensions = Set.of();
+
+    private record Waiting(Predicate<Answer> fitting, CompletableFuture<Answer> answer) {}
 
     private SftpChannel() {}
 
@@ -81,7 +84,7 @@ final class SftpChannel {
             return CompletableFuture.completedFuture(lost(ended));
         }
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        waiting.put(nextId, answer);
+        waiting.put(nextId, new Waiting(request.fitting(), answer));
         unsent.add(request.numbered(nextId++));
         notifyAll();
         return answer;
@@ -120,7 +123,8 @@ final class SftpChannel {
     synchronized void end(String why) {
         if (ended == null) {
             ended = why;
-            waiting.values().forEach(answer -> delivery.execute(() -> answer.complete(lost(why))));
+            waiting.values()
+                    .forEach(asked -> delivery.execute(() -> asked.answer().complete(lost(why))));
             waiting.clear();
             unsent.clear();
             delivery.shutdown();
@@ -158,12 +162,17 @@ final class SftpChannel {
         return next;
     }
 
+    /** Callers get only answers that fit their requests. "OK" for a request to open a file, for example, proves nothing. */
     private synchronized void deliver(int id, Answer answer) {
-        CompletableFuture<Answer> asked = waiting.remove(answer instanceof Answer.Version ? VERSION : id);
+        int number = answer instanceof Answer.Version ? VERSION : id;
+        Waiting asked = waiting.get(number);
         if (asked == null) {
             end("the server has answered a request that was not sent");
+        } else if (!asked.fitting().test(answer)) {
+            end("an answer of the server does not fit its request, or lacks the type or the size of a file");
         } else {
-            delivery.execute(() -> asked.complete(answer));
+            waiting.remove(number);
+            delivery.execute(() -> asked.answer().complete(answer));
         }
     }
 

@@ -53,14 +53,18 @@ final class SftpStore implements ObjectStore {
         return channels.use(channel -> operation.apply(new RemoteRoot(channel, server, path)));
     }
 
+    /** Reactor's {@code single()} would call its source empty if the value arrives after a cancellation. */
+    private <T> Mono<T> oneInRoot(Function<RemoteRoot, Mono<T>> operation) {
+        return Mono.fromDirect(inRoot(operation::apply));
+    }
+
     /** Returns whether the root exists. */
     Mono<Boolean> exists() {
-        return inRoot(root -> root.channel()
-                        .ask(Request.stat(path))
-                        .map(answer -> !answer.is(Answer.Status.NO_SUCH_FILE)
-                                && root.expect(Answer.Attributes.class, answer, "open", path)
-                                        .isDirectory()))
-                .single();
+        return oneInRoot(root -> root.channel()
+                .ask(Request.stat(path))
+                .map(answer -> !answer.is(Answer.Status.NO_SUCH_FILE)
+                        && root.expect(Answer.Attributes.class, answer, "open", path)
+                                .isDirectory()));
     }
 
     /** Creates the root and the missing directories above it, durably. Nothing is created on a server that lacks an extension. */
@@ -93,12 +97,11 @@ final class SftpStore implements ObjectStore {
 
     @Override
     public Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body) {
-        return inRoot(root -> {
-                    byte[] id = new byte[16];
-                    random.nextBytes(id);
-                    return new RemotePut(root, name, HexFormat.of().formatHex(id), body).run();
-                })
-                .single();
+        return oneInRoot(root -> {
+            byte[] id = new byte[16];
+            random.nextBytes(id);
+            return new RemotePut(root, name, HexFormat.of().formatHex(id), body).run();
+        });
     }
 
     @Override
