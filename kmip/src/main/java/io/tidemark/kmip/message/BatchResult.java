@@ -4,7 +4,7 @@ import io.tidemark.kmip.ttlv.Structure;
 
 /** The result for one operation of a batch. */
 public sealed interface BatchResult {
-    /** @param payload lent by the message; empty if the server sent none */
+    /** @param payload lent by the message; empty for a Ping without one */
     record Success(Structure payload) implements BatchResult {}
 
     /**

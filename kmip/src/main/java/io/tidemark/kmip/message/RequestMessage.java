@@ -140,6 +140,11 @@ public record RequestMessage(ProtocolVersion version, long firstId, List<Request
         if (!response.version().equals(version)) {
             throw MalformedMessage.of("the answer to KMIP %s is in KMIP %s", version, response.version());
         }
+        // An empty payload is a result, such as "no key has this name". A missing one is not. Only Ping has nothing to
+        // say.
+        if (!item.hasPayload() && asked.operation() != Operation.PING) {
+            throw MalformedMessage.of("the answer to %s says that it succeeded, and has no payload", asked.operation());
+        }
         return new BatchResult.Success(item.payload());
     }
 

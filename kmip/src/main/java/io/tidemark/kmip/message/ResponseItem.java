@@ -50,6 +50,12 @@ public record ResponseItem(
         return status == ResultStatus.SUCCESS;
     }
 
+    /** Returns whether the server has sent a payload, which may be empty. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean hasPayload() {
+        return payload != NO_PAYLOAD;
+    }
+
     /** Leaves out the server's text and the payload. */
     @Override
     public String toString() {

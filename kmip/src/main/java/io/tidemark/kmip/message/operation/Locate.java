@@ -107,6 +107,9 @@ public record Locate(
                 throw MalformedMessage.of("more than the %d identifiers that were asked for", most);
             }
         }
+        if (found.isEmpty() && payload.integerOr(Tag.LOCATED_ITEMS, 0) > offset) {
+            throw new MalformedMessage("the answer says that objects were found, and names none");
+        }
         return List.copyOf(found);
     }
 }
