@@ -22,6 +22,9 @@ final class JsonBytes {
 
         /** Receives a number, {@code true}, {@code false} or {@code null}. */
         void word(String path, String value);
+
+        /** Is told of each object or array, also of an empty one. The path of an array ends with {@code []}. */
+        default void opened(String path) {}
     }
 
     private JsonBytes(byte[] text, Values values) {
@@ -45,8 +48,14 @@ final class JsonBytes {
         }
         blanks();
         switch (peek()) {
-            case '{' -> object(path, depth);
-            case '[' -> array(path, depth);
+            case '{' -> {
+                values.opened(path);
+                object(path, depth);
+            }
+            case '[' -> {
+                values.opened(path + "[]");
+                array(path, depth);
+            }
             case '"' -> {
                 byte[] value = string();
                 try {

@@ -16,6 +16,7 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
     private @Nullable SecretBytes key;
     private @Nullable String version;
     private @Nullable String error;
+    private boolean hasData;
     private boolean hasErrors;
     private boolean isDeleted;
     private boolean isDestroyed;
@@ -36,7 +37,18 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
     }
 
     @Override
+    public void opened(String path) {
+        note(path);
+    }
+
+    private void note(String path) {
+        hasData |= path.startsWith("data.");
+        hasErrors |= path.equals("errors[]");
+    }
+
+    @Override
     public void string(String path, byte[] value) {
+        note(path);
         switch (path) {
             case "data.data.key", "data.key" -> {
                 hasKey = true;
@@ -44,7 +56,6 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
             }
             case "data.metadata.deletion_time" -> isDeleted = value.length > 0;
             case "errors[]" -> {
-                hasErrors = true;
                 if (error == null) {
                     error = cut(value);
                 }
@@ -55,6 +66,7 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
 
     @Override
     public void word(String path, String value) {
+        note(path);
         switch (path) {
             // The first is in the answer to a read, the second in the answer to a write.
             case "data.metadata.version", "data.version" -> version = value;
@@ -131,6 +143,12 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
         return error == null || error.isEmpty() ? null : error;
     }
 
+    /** Returns whether the answer has any field below {@code data}. */
+    boolean hasData() {
+        return hasData;
+    }
+
+    /** Returns whether the answer has Vault's list of errors. For a secret that does not exist, the list is empty. */
     boolean hasErrors() {
         return hasErrors;
     }

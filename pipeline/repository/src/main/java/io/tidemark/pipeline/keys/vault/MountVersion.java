@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.keys.vault;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,17 +22,21 @@ enum MountVersion {
         return "/v1/sys/internal/ui/mounts/" + mount;
     }
 
-    /** @throws IllegalArgumentException if the answer is not JSON */
-    static MountVersion read(VaultAnswer answer, String mount) {
-        if (answer.status() != 200) {
-            return UNKNOWN;
-        }
+    /** Reads an answer with status 200. Empty if it does not describe a mount. */
+    static Optional<MountVersion> read(VaultAnswer answer, String mount) {
         Facts facts = new Facts();
         JsonBytes.read(answer.body(), facts);
-        if (!facts.isKeyValueStore || !isSamePlace(mount, facts.path)) {
-            return UNKNOWN;
+        String path = facts.path;
+        if (facts.type.isEmpty() || path == null) {
+            return Optional.empty();
         }
-        return switch (facts.version) {
+        // "generic" is the old name of version 1.
+        boolean isKeyValueStore = facts.type.equals("kv") || facts.type.equals("generic");
+        return Optional.of(isKeyValueStore && isSamePlace(mount, path) ? of(facts.version) : UNKNOWN);
+    }
+
+    private static MountVersion of(String version) {
+        return switch (version) {
             case "2" -> TWO;
             // A store without options has version 1.
             case "", "1" -> ONE;
@@ -43,17 +48,14 @@ enum MountVersion {
      * Returns whether the answer is about the configured mount. It may be about another one above the path. Either path may
      * begin with the namespace.
      */
-    private static boolean isSamePlace(String mount, @Nullable String path) {
-        if (path == null) {
-            return false;
-        }
+    private static boolean isSamePlace(String mount, String path) {
         String asked = "/" + mount + "/";
         String said = "/" + path + (path.endsWith("/") ? "" : "/");
         return asked.endsWith(said) || said.endsWith(asked);
     }
 
     private static final class Facts implements JsonBytes.Values {
-        private boolean isKeyValueStore;
+        private String type = "";
         private @Nullable String path;
         private String version = "";
 
@@ -61,8 +63,7 @@ enum MountVersion {
         public void string(String name, byte[] value) {
             String text = new String(value, StandardCharsets.UTF_8);
             switch (name) {
-                // "generic" is the old name of version 1.
-                case "data.type" -> isKeyValueStore = text.equals("kv") || text.equals("generic");
+                case "data.type" -> type = text;
                 case "data.path" -> path = text;
                 case "data.options.version" -> version = text;
                 default -> {}

@@ -60,7 +60,7 @@ final class VaultKeyCreation {
         if (answer.status() == 200 && read.version() != null) {
             return Outcome.MADE;
         }
-        if (answer.status() == 200 || answer.status() == 204) {
+        if (answer.status() == 200) {
             throw new KeysFailed(
                     Reason.UNUSABLE,
                     "Vault accepted " + reference.described() + " but reported no version for it: " + place.mount()

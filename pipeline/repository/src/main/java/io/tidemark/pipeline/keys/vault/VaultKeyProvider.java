@@ -185,11 +185,16 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
     private Mono<MountVersion> version() {
         return session.ask(
                 token -> VaultRequest.get(place, MountVersion.path(place.mount()), token), (answer, read, told) -> {
-                    // A server that is away says nothing about the version of its store.
-                    if (answer.status() >= 500 || answer.status() == 429) {
-                        throw refusals.of(answer, read, KeyReference.ONLY, told);
-                    }
-                    return MountVersion.read(answer, place.mount());
+                    return switch (answer.status()) {
+                        case 200 ->
+                            MountVersion.read(answer, place.mount())
+                                    .orElseThrow(
+                                            () -> refusals.notVaults(answer, "no type or path of the mount", null));
+                        case 400, 401, 403, 404, 405 -> MountVersion.UNKNOWN;
+                        // Any other answer says nothing about the store, which may have the key at the path of version
+                        // 1.
+                        default -> throw refusals.of(answer, read, KeyReference.ONLY, told);
+                    };
                 });
     }
 

@@ -82,7 +82,7 @@ final class VaultRefusals {
                     "vault kv undelete -mount=" + place.mount() + " -versions="
                             + (read.version() == null ? "N" : read.version()) + " " + reference.key());
         }
-        if (read.hasErrors() && read.error() != null) {
+        if (read.error() != null) {
             return failed(
                     Reason.UNUSABLE,
                     "there is no KV store where " + place.mount() + " is configured" + said,
@@ -150,6 +150,26 @@ final class VaultRefusals {
                 "was the key replaced? `vault kv get -version=N` shows older versions");
     }
 
+    /** Throws if an answer claims a result, or that there is none, without the fields that Vault sends then. A gateway speaks JSON too. */
+    void requireProof(VaultAnswer answer, KeyVersion read) {
+        int status = answer.status();
+        if (status / 100 == 2 && (status != 200 || !read.hasData())) {
+            throw notVaults(answer, status == 200 ? "no data" : "expected 200", null);
+        }
+        if (status == 404 && !read.hasErrors() && !read.isDeleted() && !read.isDestroyed()) {
+            throw notVaults(answer, "no list of errors", null);
+        }
+    }
+
+    /** @param fault what the answer lacks */
+    KeysFailed notVaults(VaultAnswer answer, String fault, @Nullable Throwable cause) {
+        return new KeysFailed(
+                Reason.UNUSABLE,
+                "the answer is not Vault's (HTTP " + answer.status() + ", " + fault + ")",
+                "does Vault itself answer there, or a proxy in front of it?",
+                cause);
+    }
+
     /** The answer is not JSON. It comes from a proxy in front of Vault, or there is no Vault. */
     KeysFailed noJson(VaultAnswer answer, IllegalArgumentException cause) {
         int status = answer.status();
@@ -158,11 +178,7 @@ final class VaultRefusals {
         }
         return status >= 500
                 ? away("Vault, or a proxy in front of it, cannot answer (HTTP " + status + ")", null)
-                : new KeysFailed(
-                        Reason.UNUSABLE,
-                        "the answer is not Vault's (HTTP " + status + ", no JSON)",
-                        "does Vault itself answer there, or a proxy in front of it?",
-                        cause);
+                : notVaults(answer, "no JSON", cause);
     }
 
     /** Returns the same failure with the name of this provider. */

@@ -81,6 +81,7 @@ final class VaultSession {
     private <T> T judged(VaultAnswer answer, VaultRequest request, Judgement<T> judgement) {
         try (answer;
                 KeyVersion read = read(answer)) {
+            refusals.requireProof(answer, read);
             String error = read.error();
             return judgement.of(answer, read, error == null || request.isIn(error) ? null : error);
         }
