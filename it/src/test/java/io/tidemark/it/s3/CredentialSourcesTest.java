@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The installed program finds credentials in each place that the manual names. One server on loopback plays STS, the
@@ -41,6 +43,7 @@ final class CredentialSourcesTest {
     private final Cluster cluster;
     private final HttpServer server;
     private final String address;
+    private volatile String unproven = "";
 
     CredentialSourcesTest(TestEnvironment environment) throws IOException {
         this.environment = environment;
@@ -112,6 +115,27 @@ final class CredentialSourcesTest {
         Programs.Outcome outcome = info(Map.of("AWS_CONTAINER_CREDENTIALS_FULL_URI", address + "/first-is-stale"));
 
         assertThat(signers).as(outcome.said()).containsOnly("FRESH");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "{}",
+                "<html>Back soon</html>",
+                "{\"AccessKeyId\":\"CUT\",\"SecretAccessKey\":\"sec",
+                "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult/></AssumeRoleWithWebIdentityResponse>"
+            })
+    void answerWithoutCredentials_failsTheCommand_andNothingReachesTheStore(String answer) {
+        unproven = answer;
+        Map<String, String> variables = new HashMap<>(webIdentity("unproven"));
+        variables.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", address + "/unproven");
+
+        Programs.Outcome outcome = info(variables);
+
+        assertThat(outcome.exit()).as(outcome.said()).isEqualTo(6);
+        assertThat(outcome.said()).contains("no credentials were found", "web identity", "the container's role");
+        assertThat(signers).isEmpty();
     }
 
     @Test
@@ -198,7 +222,9 @@ final class CredentialSourcesTest {
         String path = exchange.getRequestURI().getPath();
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         String authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
-        if (body.contains("WebIdentityToken=good-token")) {
+        if (body.contains("WebIdentityToken=unproven") || path.equals("/unproven")) {
+            send(exchange, 200, unproven);
+        } else if (body.contains("WebIdentityToken=good-token")) {
             send(exchange, 200, assumed("AssumeRoleWithWebIdentity", "WEB"));
         } else if (body.contains("Action=AssumeRole") && authorization.contains("Credential=PROFILE/")) {
             send(exchange, 200, assumed("AssumeRole", "ROLE"));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Repositories;
 import io.tidemark.it.s3.commands.BucketCommands;
 import io.tidemark.it.s3.proxy.ChaosProxy;
+import io.tidemark.it.s3.proxy.Fault;
 import io.tidemark.it.s3.proxy.FaultPlan;
 import io.tidemark.pipeline.backup.FakeCluster;
 import io.tidemark.pipeline.catalog.SmallObject;
@@ -96,6 +97,7 @@ final class FaultRunTest {
                     + ", commands that failed " + run.failures());
 
             assertThat(plan.left()).isZero();
+            assertThat(plan.struck()).containsKey(Fault.EMPTY_200);
             assertThat(through.memoryIsFree()).isTrue();
             beginUnfinishedUpload("backups/prod/1/backup/x/pack/00/00000000");
             beginUnfinishedUpload("backups/prod2/1/backup/x/pack/00/00000000");

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class ChaosProxy implements AutoCloseable {
     private final Map<RequestKind, Integer> counts = new EnumMap<>(RequestKind.class);
     private final AtomicInteger refusals = new AtomicInteger();
     private volatile @Nullable FaultPlan plan;
+    private volatile Predicate<HttpHead> chosen = any -> true;
     private volatile Gate gate = Gate.OPEN;
     private volatile Duration delay = Duration.ZERO;
 
@@ -55,6 +57,12 @@ public final class ChaosProxy implements AutoCloseable {
 
     /** Lets requests meet these faults from now on. */
     public void setFaults(FaultPlan faults) {
+        setFaults(faults, any -> true);
+    }
+
+    /** Lets only the chosen requests meet these faults from now on. */
+    public void setFaults(FaultPlan faults, Predicate<HttpHead> which) {
+        chosen = which;
         plan = faults;
     }
 
@@ -135,9 +143,9 @@ public final class ChaosProxy implements AutoCloseable {
         refusals.set(connections);
     }
 
-    FaultPlan.@Nullable PlannedFault nextFault() {
+    FaultPlan.@Nullable PlannedFault nextFault(HttpHead request) {
         FaultPlan faults = plan;
-        return faults == null ? null : faults.next();
+        return faults == null || !chosen.test(request) ? null : faults.next();
     }
 
     Gate gate() {

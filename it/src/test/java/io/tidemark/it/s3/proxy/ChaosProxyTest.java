@@ -128,6 +128,17 @@ final class ChaosProxyTest {
         assertThat(direct.send("GET", bucket + "/a").statusCode()).isEqualTo(404);
     }
 
+    @Test
+    void empty200_hasNoBody_andNothingIsExecuted() {
+        setFault(Fault.EMPTY_200);
+
+        HttpResponse<String> answer = put("a", LONG);
+
+        assertThat(answer.statusCode()).isEqualTo(200);
+        assertThat(answer.body()).isEmpty();
+        assertThat(direct.send("GET", bucket + "/a").statusCode()).isEqualTo(404);
+    }
+
     private void setFault(Fault fault) {
         proxy.setFaults(new FaultPlan(1, 1, 1, fault));
     }

@@ -51,7 +51,7 @@ final class Exchange implements AutoCloseable {
     }
 
     boolean completesUpload() {
-        return request.method().equals("POST") && request.query().contains("uploadId=");
+        return request.completesUpload();
     }
 
     /** Passes the request and the answer without a fault. */
@@ -201,6 +201,12 @@ final class Exchange implements AutoCloseable {
         if (!request.method().equals("HEAD")) {
             toClient.write(body);
         }
+        toClient.flush();
+    }
+
+    /** Sends status 200 with an empty body. */
+    void answerNothing() throws IOException {
+        toClient.write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
         toClient.flush();
     }
 

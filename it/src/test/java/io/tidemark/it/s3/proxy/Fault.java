@@ -101,6 +101,17 @@ public enum Fault {
             exchange.answer(exchange.completesUpload() ? 200 : 500, "InternalError");
         }
     },
+    /**
+     * The request is not executed, and the answer has status 200 and nothing else. S3 answers CompleteMultipartUpload like this if it fails
+     * after it has begun its answer.
+     */
+    EMPTY_200 {
+        @Override
+        void play(Exchange exchange, double where) throws IOException {
+            exchange.readRequest();
+            exchange.answerNothing();
+        }
+    },
     /** This connection breaks, and the next ones break as soon as they are opened. */
     REFUSE {
         @Override

@@ -81,6 +81,11 @@ public record HttpHead(String firstLine, List<String> fields) {
         return query < 0 ? "" : target.substring(query + 1);
     }
 
+    /** Returns whether this request is a CompleteMultipartUpload. */
+    public boolean completesUpload() {
+        return method().equals("POST") && query().contains("uploadId=");
+    }
+
     private String target() {
         return firstLine.split(" ", 3)[1];
     }

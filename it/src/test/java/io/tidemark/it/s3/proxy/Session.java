@@ -33,7 +33,7 @@ final class Session {
 
     private void play(Exchange exchange, HttpHead request) throws IOException {
         Gate.Verdict verdict = proxy.gate().on(request);
-        FaultPlan.PlannedFault planned = proxy.nextFault();
+        FaultPlan.PlannedFault planned = proxy.nextFault(request);
         exchange.hold(proxy.delay());
         Gate.Refusal refusal = verdict.refusal();
         if (refusal != null) {
