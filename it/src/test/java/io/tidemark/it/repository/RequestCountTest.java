@@ -35,7 +35,7 @@ final class RequestCountTest {
             LIST .*/backup/, LIST .*/tombstone/.+ | GET .*/tde/.*
             GET .*/pack/.*, GET .*/pack/.*
             PUT .*/pack/.*
-            LIST .*/wal/.*/
+            LIST .*/wal/.*/, LIST .*/pack/
             GET .*/wal/.*, GET .*/wal/.*
             PUT .*/manifest
             """;

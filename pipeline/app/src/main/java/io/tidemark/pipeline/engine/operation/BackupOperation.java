@@ -6,7 +6,6 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.pipeline.control.Together.alongside;
 import static io.tidemark.pipeline.control.Together.together;
 import static io.tidemark.sinks.InTurn.inTurn;
-import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -21,14 +20,10 @@ import io.tidemark.pipeline.backup.tde.TdeAccess;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.heads.LeavingNotice;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
-import io.tidemark.pipeline.catalog.layout.ProofName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
-import io.tidemark.pipeline.catalog.text.JsonLines;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
@@ -49,12 +44,10 @@ import io.tidemark.pipeline.maintenance.repair.LockReport;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.pgwal.GivenUpWal;
-import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -70,11 +63,10 @@ public final class BackupOperation {
     /** Identifier of a backup that is only planned, and so needs no lock. */
     private static final String UNCLAIMED = "";
 
-    private static final Duration MARK_PATIENCE = Duration.ofSeconds(30);
-
     private final Site site;
     private final ClusterSettings cluster;
     private final List<Repository> opened;
+    private final List<DamageWatch> watches;
     private final List<RoomForWal> stores;
     private final Path spill;
     private final Options options;
@@ -85,11 +77,17 @@ public final class BackupOperation {
      * @param expiry what the retention policy has removed afterwards; empty without a policy, and if the backup itself is
      *     damaged
      * @param locks for stores that lock objects: how long the objects are locked that this backup shares with older ones
+     * @param loss why the backup cannot be restored, if the steps after its manifest have found that out
      */
-    public record Finished(BackupResult result, List<Expired> expiry, List<LockReport> locks) {
+    public record Finished(
+            BackupResult result,
+            List<Expired> expiry,
+            List<LockReport> locks,
+            @Nullable String loss) {
         /** Returns the fault that a person has to know of, although the backup is stored; null if it is good. */
         public @Nullable TidemarkException fault() {
             try {
+                StoredFaults.requireNoLoss(result, loss);
                 StoredFaults.requireLocked(result, locks);
                 StoredFaults.requireGoodKeys(result);
                 StoredFaults.requireGoodBlocks(result);
@@ -152,7 +150,9 @@ public final class BackupOperation {
         this.site = site;
         this.cluster = cluster;
         this.opened = List.copyOf(opened);
-        this.stores = opened.stream().map(RoomForWal::new).toList();
+        this.watches = opened.stream().map(DamageWatch::new).toList();
+        this.stores =
+                watches.stream().map(DamageWatch::watched).map(RoomForWal::new).toList();
         this.spill = spill;
         this.options = options;
     }
@@ -316,11 +316,16 @@ public final class BackupOperation {
                                 one.renewSpare(site, cluster), one.storeSpares(result.header(), site.events(cluster))))
                         .toList())
                 .then();
+        Mono<Void> marks = together(having(result, books)
+                        .map(one -> one.markPublished(site, result.header()))
+                        .toList())
+                .then();
         Mono<BackupResult> described = result.withPlainTables().share();
-        return await(alongside(
-                together(markPublished(result), spares),
+        Finished all = await(alongside(
+                together(marks, spares),
                 sequential(() -> maintain(result, books, described))
-                        .zipWith(described, (done, named) -> new Finished(named, done.expiry(), done.locks()))));
+                        .zipWith(described, (done, named) -> new Finished(named, done.expiry(), done.locks(), null))));
+        return new Finished(all.result(), all.expiry(), all.locks(), DamageWatch.lossOf(result, watches));
     }
 
     private Finished maintain(BackupResult result, List<Bookkeeping> books, Mono<?> readBack) {
@@ -329,7 +334,7 @@ public final class BackupOperation {
                 .map(one -> LockExtension.run(one.repository(), one::current, site.clock()))
                 .toList();
         having(result, books).forEach(one -> one.finish(site));
-        return new Finished(result, expiry, locks);
+        return new Finished(result, expiry, locks, null);
     }
 
     private static Stream<Bookkeeping> having(BackupResult result, List<Bookkeeping> books) {
@@ -372,26 +377,5 @@ public final class BackupOperation {
             }
         }
         return expiry;
-    }
-
-    /** Lets {@code verify} tell a lost manifest from an interrupted backup. The backup exists without the mark, so this may fail. */
-    private Mono<Void> markPublished(BackupResult result) {
-        BackupLabel label = result.header().label();
-        ObjectName name = new ProofName.Published(result.header().cluster().systemIdentifier(), label).objectName();
-        byte[] line =
-                JsonLines.line(out -> out.name("format").value(1).name("label").value(label.value()));
-        return Flux.fromIterable(opened)
-                .filter(repository -> result.repositories().contains(repository.name()))
-                .transform(sideBySide(
-                        repository -> SmallDocuments.put(
-                                        repository.objects(),
-                                        name,
-                                        "published",
-                                        line,
-                                        site.clock().instant())
-                                .timeout(MARK_PATIENCE, site.cpu())
-                                .onErrorComplete(),
-                        opened.size()))
-                .then();
     }
 }

@@ -7,9 +7,12 @@ import static io.tidemark.pipeline.control.Together.together;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.layout.ProofName;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.OneListing;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.catalog.text.JsonLines;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
@@ -18,6 +21,7 @@ import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.pipeline.tde.BackupSpares;
+import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +34,7 @@ final class Bookkeeping {
     /** How many directories of WAL, of 4 GiB each, one run adds to the index of a system at most. */
     private static final int MOST_INDEXED = 64;
 
+    private static final Duration MARK_PATIENCE = Duration.ofSeconds(30);
     private static final Duration INDEX_PATIENCE = Duration.ofSeconds(30);
     private static final Duration PATIENCE_OF_EXPIRY = Duration.ofMinutes(10);
 
@@ -100,6 +105,22 @@ final class Bookkeeping {
     void prepareExpiry(Site site, Mono<?> reading) {
         awaitDone(together(reading, updateIndex(site, this::info, PATIENCE_OF_EXPIRY)));
         info().systems().forEach(Inventory::forgetDamage);
+    }
+
+    /** Lets {@code verify} tell a lost manifest from an interrupted backup. The backup exists without the mark, so this may fail. */
+    Mono<Void> markPublished(Site site, Header backup) {
+        ObjectName name = new ProofName.Published(backup.cluster().systemIdentifier(), backup.label()).objectName();
+        byte[] line = JsonLines.line(out ->
+                out.name("format").value(1).name("label").value(backup.label().value()));
+        return Mono.defer(() -> SmallDocuments.put(
+                        repository.objects(),
+                        name,
+                        "published",
+                        line,
+                        site.clock().instant()))
+                .timeout(MARK_PATIENCE, site.cpu())
+                .onErrorComplete()
+                .then();
     }
 
     /** Renews the spare of the keyset. That needs no listing of this class, so it may run beside the other methods. */

@@ -9,10 +9,20 @@ import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.maintenance.repair.LockReport;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Finds faults of a backup that was stored all the same. */
 final class StoredFaults {
     private StoredFaults() {}
+
+    /** @param loss from {@link DamageWatch#lossOf} */
+    static void requireNoLoss(BackupResult result, @Nullable String loss) {
+        if (loss != null) {
+            throw new IntegrityFailed(
+                    "backup " + result.header().label() + " has its manifest, but " + loss,
+                    "find out what loses or changes objects in this store, and take another backup. `tidemark verify` says what else is affected");
+        }
+    }
 
     static void requireLocked(BackupResult result, List<LockReport> locks) {
         for (LockReport report : locks) {

@@ -90,6 +90,7 @@ public final class BackupRun implements AutoCloseable {
     private final Packing packing;
     private final ConcurrentLinkedQueue<ChunkSlot> slots = new ConcurrentLinkedQueue<>();
     private final List<ManifestLine.Pack> packs = new ArrayList<>();
+    private final ListedPacks listed;
     private final EntryFindings findings;
     private volatile Map<String, String> notes = Map.of();
     private EarlierPages earlier = EarlierPages.none("");
@@ -119,6 +120,7 @@ public final class BackupRun implements AutoCloseable {
         this.entries = new EntrySort(spill, settings.sortBytes());
         this.packing = new Packing(
                 label, settings, parts.clock(), UnpooledByteBufAllocator.DEFAULT, entries, pageBytes, slots);
+        this.listed = new ListedPacks(targets, system);
         this.findings = new EntryFindings(parts.events());
     }
 
@@ -176,7 +178,8 @@ public final class BackupRun implements AutoCloseable {
                     packs.add(stored);
                     return intents.keep();
                 }))
-                .then(Mono.fromRunnable(detector::requireRightKeys));
+                .then(Mono.fromRunnable(detector::requireRightKeys))
+                .then(Mono.fromRunnable(() -> listed.begin(packs)));
     }
 
     /** Adds fields to the metadata of the manifest, for the next backup. */
@@ -234,6 +237,7 @@ public final class BackupRun implements AutoCloseable {
         return Mono.fromCallable(() -> manifest(check))
                 .subscribeOn(parts.files())
                 .onErrorMap(IOException.class, Spill::failure)
+                .delayUntil(made -> listed.required())
                 .flatMap(made -> targets.put(
                                 ObjectNames.manifest(system, label),
                                 made.body(parts.files()),
@@ -261,6 +265,7 @@ public final class BackupRun implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        listed.close();
         packing.close();
         work.close();
         detector.close();
