@@ -126,6 +126,7 @@ nav:
       - The manifest: internals/manifest.md
       - pg_tde's files: internals/pg_tde-files.md
       - KMIP servers: internals/kmip-servers.md
+      - What proves an answer: internals/answers.md
       - Decisions:
           - decisions/0001-threat-model.md
           - decisions/0002-dependencies.md
