@@ -27,6 +27,7 @@ import io.tidemark.sinks.cloud.CloudService.Entry;
 import io.tidemark.sinks.upload.PartPlan;
 import io.tidemark.sinks.upload.Upload;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -173,10 +174,9 @@ public final class CloudStore implements ObjectStore {
     }
 
     private static Flux<Entry> entries(Mono<CloudService.Page> first, Function<String, Mono<CloudService.Page>> later) {
-        return first.expand(page -> {
-                    String token = page.next();
-                    return token == null || token.isEmpty() ? Mono.empty() : LaterPages.page(() -> later.apply(token));
-                })
+        return first.expand(page -> page.isLast()
+                        ? Mono.empty()
+                        : LaterPages.page(() -> later.apply(Objects.requireNonNull(page.next()))))
                 .concatMapIterable(CloudService.Page::entries, 1);
     }
 

@@ -35,7 +35,9 @@ record ObjectListing(S3AsyncClient client, String bucket, S3Requests requests) {
      * @param after the name behind which the listing begins; empty for all
      */
     Mono<ListObjectsV2Response> first(String prefix, String after) {
-        return page(requests.root() + prefix, after.isEmpty() ? null : requests.root() + after, null, null);
+        // Garage returns wrong keys if the listing is told to begin before its prefix.
+        return page(
+                requests.root() + prefix, after.compareTo(prefix) <= 0 ? null : requests.root() + after, null, null);
     }
 
     Mono<ListObjectsV2Response> next(String prefix, String token) {
