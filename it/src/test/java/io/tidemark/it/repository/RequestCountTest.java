@@ -119,7 +119,8 @@ final class RequestCountTest {
         store.pass(".*/wal/(0{7}1/.*)?");
 
         List<String> requests = incrementalBackup(
-                ROUNDS.replaceAll("(?m)^.*/wal/.*\\n", "") + EXPIRY, "--set=cluster.prod.retention.window=14d");
+                ROUNDS.replace("LIST .*/wal/.*/, ", "").replaceAll("(?m)^.*/wal/.*\\n", "") + EXPIRY,
+                "--set=cluster.prod.retention.window=14d");
 
         assertThat(requests).hasSizeLessThanOrEqualTo(100);
         assertThat(store.stillExpected()).isEmpty();
