@@ -63,7 +63,7 @@ final class AzureAnswersTest extends AnswerContract {
                         "GET .*delimiter.*",
                         page,
                         proofs,
-                        () -> uses.store().list("", "0").blockLast()),
+                        () -> uses.store().list("", "0").then().block()),
                 new Kind("List Blobs", "GET .*comp=list.*", page, proofs, uses::list));
     }
 

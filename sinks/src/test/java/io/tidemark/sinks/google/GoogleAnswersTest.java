@@ -47,7 +47,7 @@ final class GoogleAnswersTest extends AnswerContract {
     }
 
     private void putLong() {
-        uses.store().putIfAbsent(NAME, ObjectBody.of(new byte[LONG])).block();
+        uses.store().putIfAbsent(NAME, ObjectBody.of(new byte[LONG])).then().block();
     }
 
     private List<Kind> changes() {

@@ -115,7 +115,7 @@ final class S3AnswersTest extends AnswerContract {
                         "GET .*\\?versions.*",
                         xml("ListVersionsResult", LAST_PAGE + "<Version>" + object + "</Version>"),
                         List.of(LAST_PAGE, KEY, MODIFIED),
-                        () -> store.asOf(Scripted.NOW).list("").blockLast()),
+                        () -> store.asOf(Scripted.NOW).list("").then().block()),
                 new Kind(
                         "ListMultipartUploads",
                         "GET .*\\?uploads.*",
@@ -124,13 +124,13 @@ final class S3AnswersTest extends AnswerContract {
                                 LAST_PAGE + "<Upload>" + KEY
                                         + "<UploadId>u</UploadId><Initiated>2026-01-01T00:00:00Z</Initiated></Upload>"),
                         List.of(LAST_PAGE, KEY, "<UploadId>u</UploadId>"),
-                        () -> store.leftovers().blockLast()),
+                        () -> store.leftovers().then().block()),
                 new Kind(
                         "ListParts",
                         "GET .*uploadId.*",
                         xml("ListPartsResult", LAST_PAGE + "<Part><PartNumber>1</PartNumber><Size>4</Size></Part>"),
                         List.of(LAST_PAGE, "<Size>4</Size>"),
-                        () -> store.leftovers().blockLast()));
+                        () -> store.leftovers().then().block()));
     }
 
     private List<Kind> rules() {
@@ -152,7 +152,7 @@ final class S3AnswersTest extends AnswerContract {
                         "GET .*\\?object-lock",
                         xml("ObjectLockConfiguration", "<ObjectLockEnabled>Enabled</ObjectLockEnabled>"),
                         List.of(),
-                        () -> store.defaultLock(NAME).block()));
+                        () -> store.defaultLock(NAME).then().block()));
     }
 
     private List<Kind> reads() {

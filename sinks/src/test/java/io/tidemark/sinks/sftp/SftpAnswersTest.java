@@ -143,9 +143,9 @@ final class SftpAnswersTest {
             case "put" -> uses::put;
             case "delete" -> uses::delete;
             case "stat" -> uses::stat;
-            case "exists" -> () -> store.exists().block();
+            case "exists" -> () -> store.exists().then().block();
             case "get" -> uses::get;
-            case "leftovers" -> () -> store.leftovers().blockLast();
+            case "leftovers" -> () -> store.leftovers().then().block();
             default -> uses::list;
         };
     }

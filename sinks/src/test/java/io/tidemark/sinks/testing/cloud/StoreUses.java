@@ -12,28 +12,28 @@ public record StoreUses(ObjectStore store) {
     public static final String CONTENT = "abcd";
 
     public void put() {
-        store.putIfAbsent(NAME, ObjectBody.of(new byte[4])).block();
+        store.putIfAbsent(NAME, ObjectBody.of(new byte[4])).then().block();
     }
 
     public void putInParts() {
-        store.putInPartsIfAbsent(NAME, ObjectBody.of(new byte[4])).block();
+        store.putInPartsIfAbsent(NAME, ObjectBody.of(new byte[4])).then().block();
     }
 
     public void get() {
-        store.get(NAME).doOnNext(ByteBuf::release).blockLast();
+        store.get(NAME).doOnNext(ByteBuf::release).then().block();
     }
 
     /** Reads the second and the third byte. */
     public void getRange() {
-        store.get(NAME, ByteRange.of(1, 2)).doOnNext(ByteBuf::release).blockLast();
+        store.get(NAME, ByteRange.of(1, 2)).doOnNext(ByteBuf::release).then().block();
     }
 
     public void stat() {
-        store.stat(NAME).block();
+        store.stat(NAME).then().block();
     }
 
     public void list() {
-        store.list("").blockLast();
+        store.list("").then().block();
     }
 
     public void delete() {
@@ -41,6 +41,6 @@ public record StoreUses(ObjectStore store) {
     }
 
     public void lifecycle() {
-        store.lifecycle().blockLast();
+        store.lifecycle().then().block();
     }
 }
