@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.pack.PackListing;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -19,7 +20,8 @@ final class ListedPacks implements AutoCloseable {
     private final SystemIdentifier system;
 
     /** Never fails, because nobody may be waiting for it. Its value fails instead. */
-    private volatile CompletableFuture<Mono<Void>> verdict = CompletableFuture.completedFuture(Mono.empty());
+    private volatile CompletableFuture<@Nullable Mono<Void>> verdict =
+            Mono.just(Mono.<Void>empty()).toFuture();
 
     ListedPacks(TargetSet targets, SystemIdentifier system) {
         this.targets = targets;
