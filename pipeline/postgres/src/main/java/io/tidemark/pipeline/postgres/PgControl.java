@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.function.IntToLongFunction;
 import java.util.zip.CRC32C;
 
 /**
@@ -110,6 +111,33 @@ public record PgControl(
         int at = Form.of(version, where).minRecoveryPoint + MAX_CONNECTIONS;
         return new StandbySettings(
                 in.getInt(at), in.getInt(at + 4), in.getInt(at + 8), in.getInt(at + 12), in.getInt(at + 16));
+    }
+
+    /**
+     * Which transactions and multixacts the cluster had at its last checkpoint. All numbers are unsigned.
+     *
+     * @param nextMember where the members of the next multixact begin
+     */
+    public record Counters(long oldestXid, long nextXid, long oldestMulti, long nextMulti, long nextMember) {}
+
+    /** @throws IntegrityFailed and {@link NotInThisVersion} as {@link #parse} does */
+    public static Counters counters(ByteBuffer file, String where) {
+        boolean isWide = Form.of(parse(file, where).version(), where) == Form.OF_19;
+        ByteBuffer in = file.slice().order(ByteOrder.LITTLE_ENDIAN);
+        IntToLongFunction number = at -> Integer.toUnsignedLong(in.getInt(at));
+        return isWide
+                ? new Counters(
+                        number.applyAsLong(96),
+                        number.applyAsLong(72),
+                        number.applyAsLong(104),
+                        number.applyAsLong(84),
+                        in.getLong(88))
+                : new Counters(
+                        number.applyAsLong(84),
+                        number.applyAsLong(64),
+                        number.applyAsLong(92),
+                        number.applyAsLong(76),
+                        number.applyAsLong(80));
     }
 
     /** Returns whether the server of a data directory last ran with {@code wal_level = minimal}. Blocks. */

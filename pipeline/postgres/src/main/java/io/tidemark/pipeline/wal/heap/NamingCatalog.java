@@ -75,6 +75,13 @@ public enum NamingCatalog {
      * @param map content of {@link #MAP}, lent
      */
     public static Map<Long, Long> filesIn(ByteBuffer map) {
+        Map<Long, Long> files = allFilesIn(map);
+        files.keySet().removeIf(oid -> Arrays.stream(values()).noneMatch(catalog -> catalog.has(oid)));
+        return files;
+    }
+
+    /** Does the same for all catalogs in the map. Empty if the content is not a relation map. */
+    public static Map<Long, Long> allFilesIn(ByteBuffer map) {
         ByteBuffer in = map.slice().order(ByteOrder.LITTLE_ENDIAN);
         Map<Long, Long> files = new TreeMap<>();
         if (in.limit() >= 8 && in.getInt(0) == MAP_MAGIC) {
@@ -83,7 +90,6 @@ public enum NamingCatalog {
                 files.put(CatalogRow.oid(in, 8 + 8 * i), CatalogRow.oid(in, 12 + 8 * i));
             }
         }
-        files.keySet().removeIf(oid -> Arrays.stream(values()).noneMatch(catalog -> catalog.has(oid)));
         return files;
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.catalog.manifest;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdInputStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
@@ -17,6 +18,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -107,9 +109,19 @@ public final class ManifestBuilder {
             return SealedBody.ofFrames(() -> frames().subscribeOn(files), () -> facts);
         }
 
+        /** Emits the lines, as a reader of the stored manifest will get them. */
+        public Flux<ManifestLine> lines(Scheduler files) {
+            return ManifestReader.lines(
+                    buffers(() -> new ZstdInputStream(spill.read(run))).subscribeOn(files), "the new manifest");
+        }
+
         private Flux<ByteBuf> frames() {
+            return buffers(() -> spill.read(run));
+        }
+
+        private static Flux<ByteBuf> buffers(Callable<InputStream> opening) {
             return Flux.using(
-                    () -> spill.read(run),
+                    opening,
                     in -> Flux.generate(sink -> {
                         try {
                             ByteBuf next = read(in);
@@ -121,8 +133,7 @@ public final class ManifestBuilder {
                         } catch (IOException e) {
                             sink.error(Spill.failure(e));
                         }
-                    }),
-                    in -> {});
+                    }));
         }
 
         private static @Nullable ByteBuf read(InputStream in) throws IOException {

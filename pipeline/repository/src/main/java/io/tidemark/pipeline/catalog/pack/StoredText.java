@@ -75,23 +75,35 @@ public final class StoredText {
                         .then();
     }
 
+    /** Emits a file of any size in order, in parts of whole pages. */
+    public Flux<byte[]> parts(StoredFile file) {
+        return Flux.range(0, Math.toIntExact((file.size() + MOST_BYTES - 1) / MOST_BYTES))
+                .transform(inTurn(number -> part(file, (long) number * MOST_BYTES), 1));
+    }
+
     private Mono<byte[]> beginning(StoredFile file) {
+        return part(file, 0);
+    }
+
+    private Mono<byte[]> part(StoredFile file, long from) {
         ChunkReference layout = file.layout();
         if (layout == null) {
             return Mono.just(new byte[0]);
         }
         return chunks.read(layout).flatMap(line -> {
-            byte[] all = new byte[(int) Math.min(file.size(), MOST_BYTES)];
+            byte[] all = new byte[(int) Math.min(file.size() - from, MOST_BYTES)];
             Map<ChunkReference, List<Extent>> extents = new LinkedHashMap<>();
             for (Extent extent : extents(file, line)) {
-                if (extent.offset() < all.length && extent.chunk() instanceof LayoutChunk.Stored stored) {
+                if (extent.offset() < from + all.length
+                        && extent.offset() + extent.length() > from
+                        && extent.chunk() instanceof LayoutChunk.Stored stored) {
                     extents.computeIfAbsent(stored.reference(), chunk -> new ArrayList<>())
                             .add(extent);
                 }
             }
             return Flux.fromIterable(extents.entrySet())
-                    .transform(inTurn(
-                            part -> chunks.read(part.getKey()).doOnNext(bytes -> place(bytes, part.getValue(), all))))
+                    .transform(inTurn(part ->
+                            chunks.read(part.getKey()).doOnNext(bytes -> place(bytes, part.getValue(), from, all))))
                     .then(Mono.just(all));
         });
     }
@@ -105,11 +117,12 @@ public final class StoredText {
     }
 
     /** Copies the parts of a file out of a chunk and wipes the chunk, which may contain keys. */
-    private static void place(byte[] chunk, List<Extent> extents, byte[] all) {
+    private static void place(byte[] chunk, List<Extent> extents, long from, byte[] all) {
         for (Extent extent : extents) {
-            int to = (int) extent.offset();
-            int length = (int) Math.min(extent.length(), all.length - to);
-            System.arraycopy(chunk, (int) extent.offsetInChunk(), all, to, length);
+            long before = Math.max(0, from - extent.offset());
+            int to = (int) (extent.offset() + before - from);
+            int length = (int) Math.min(extent.length() - before, all.length - to);
+            System.arraycopy(chunk, (int) (extent.offsetInChunk() + before), all, to, length);
         }
         Arrays.fill(chunk, (byte) 0);
     }
