@@ -42,7 +42,8 @@ final class VersionTest {
                 """.formatted(scratch))
                 .toString();
         String data = scratch.resolve("data").toString();
-        tidemark("restore", "--config", configuration, "--to", data, "--immediate");
+        tidemark("restore", "--config", configuration, "--to", data, "--immediate", "--allow-incomplete-backup");
+        assertThat(shell(frozen + "/fill-in data").code()).isZero();
         List<Path> before = manifests();
 
         tidemark("backup", "--config", configuration, "--from-directory", data);

@@ -144,7 +144,8 @@ class FrozenRepositoryTest {
                 "--config=/dev/null",
                 "--to",
                 restored.toString(),
-                "--immediate"));
+                "--immediate",
+                "--allow-incomplete-backup"));
         for (String setting : List.of(
                 "cluster.frozen.data-directory=" + temporary.resolve("origin"),
                 "cluster.frozen.root=" + Frozen.rootHex(),

@@ -29,6 +29,7 @@ import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.ParameterChanges;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -247,7 +248,7 @@ final class AgedRepository {
                         name,
                         SealedBody.ofBytes(
                                 ByteBuffer.wrap(content),
-                                digest -> more.apply(Facts.of(kind, digest, written, "test")),
+                                digest -> more.apply(TestRepository.facts(kind, digest, written)),
                                 objects.compress(1)))
                 .then()
                 .block();

@@ -15,6 +15,7 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
+import io.tidemark.pipeline.catalog.testing.FixedFiles;
 import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
@@ -149,6 +150,7 @@ final class RecordedCluster {
                 }
             }
         }
+        FixedFiles.addTo(data);
         return this;
     }
 

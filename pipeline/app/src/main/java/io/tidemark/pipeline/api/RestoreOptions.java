@@ -69,6 +69,11 @@ public final class RestoreOptions {
         return with(asked -> asked.withBackup(new BackupLabel(label)));
     }
 
+    /** Restores a backup that lacks a part of its cluster, if no sound one leads to the target. A note of the plan names what it lacks. */
+    public RestoreOptions allowingIncompleteBackup() {
+        return with(asked -> asked.with(asked.goal().allowingIncomplete()));
+    }
+
     /** Reads only this repository, instead of the one with the newest WAL. */
     public RestoreOptions fromRepository(String name) {
         return new RestoreOptions(request, new RestoreOrder.Sources(List.of(name), null, sources.saved()), accepted);

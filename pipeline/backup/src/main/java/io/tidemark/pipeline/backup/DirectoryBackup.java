@@ -19,6 +19,7 @@ import io.tidemark.pipeline.backup.request.Exclusions;
 import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
+import io.tidemark.pipeline.backup.run.ClusterGuard;
 import io.tidemark.pipeline.backup.server.ConfigurationSearch;
 import io.tidemark.pipeline.backup.server.NeededFiles;
 import io.tidemark.pipeline.backup.source.BackupSource;
@@ -109,7 +110,14 @@ public final class DirectoryBackup {
         EncryptionDetector detector = new EncryptionDetector(
                 source.keys(), control.blockSize(), control.segmentSize(), stopped, parts.events());
         SystemIdentifier system = header.cluster().systemIdentifier();
-        return new BackupRun(parts, header.label(), system, node, detector, control.blockSize());
+        // The segments among the files show whether the WAL is encrypted.
+        ClusterGuard guard = new ClusterGuard(
+                source.directory().root(),
+                header.cluster().postgres(),
+                control.blockSize(),
+                source.keys(),
+                () -> false);
+        return new BackupRun(parts, header.label(), system, node, detector, guard, control.blockSize());
     }
 
     private BackupResult store(BackupRun run, StoppedFinalCheck check, Instant began) {

@@ -35,6 +35,7 @@ import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
+import io.tidemark.pipeline.backup.run.ClusterGuard;
 import io.tidemark.pipeline.backup.server.FoundConfiguration;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.backup.wal.SoundRecords;
@@ -269,15 +270,16 @@ public final class OnlineBackup {
             int pageBytes = server.shape().blockSize();
             EncryptionDetector detector =
                     new EncryptionDetector(keys.seen(), pageBytes, server.segmentSize(), keys, parts.events());
-            this.run = new BackupRun(parts, parts.newLabel(), server.system(), node, detector, pageBytes);
+            Path files = site.dataDirectory();
+            Path read = way.way() == BackupResult.Way.FILES ? files : null;
+            ClusterGuard guard = new ClusterGuard(read, server.postgres(), pageBytes, keys.seen(), server::encryptsWal);
+            this.run = new BackupRun(parts, parts.newLabel(), server.system(), node, detector, guard, pageBytes);
             this.manifest = new ServerManifest(parts.settings(), parts.random());
             this.reading = new OnlineReading(server, run.slots(), parts.clock(), manifest);
-            Path files = site.dataDirectory();
             this.lastWal = new LastWalOfStandby(parts, session, keys.seen(), files);
             this.summaries = new SummarizedReading(parts, run, server, node, online.changes());
-            this.pieces = way.way() == BackupResult.Way.FILES && files != null
-                    ? new FilePieces(
-                            parts, run, session, reading, manifest, node, files, online.checkpoint(), summaries)
+            this.pieces = read != null
+                    ? new FilePieces(parts, run, session, reading, manifest, node, read, online.checkpoint(), summaries)
                     : new StreamedPieces(parts, run.label(), session, reading, this::command);
         }
 

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.testing.FixedFiles;
 import io.tidemark.pipeline.postgres.PageChecksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,6 +69,7 @@ public final class FakeCluster {
         cluster.relation("global/1262", 0, 1);
         cluster.control(1);
         cluster.wal();
+        FixedFiles.addTo(root);
         return cluster;
     }
 

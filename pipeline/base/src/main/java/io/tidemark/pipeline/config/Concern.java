@@ -32,7 +32,11 @@ public enum Concern {
     REPOSITORY_LEFT("store", Seen.BY_ALL, "the cluster has left this repository", "info"),
     REPOSITORY_REFUSES("store", Seen.BY_ASKING, "the repository takes no files", "check"),
     REPOSITORY_FULL("space", Seen.BY_ALL, "the disk of the repository is full", "expire"),
-    REPOSITORY_DAMAGED("closure", Seen.BY_ALL, "objects that a restore needs are corrupt or missing", "verify"),
+    REPOSITORY_DAMAGED(
+            "closure",
+            Seen.BY_ALL,
+            "objects that a restore needs are corrupt or missing, or a backup lacks a part of its cluster",
+            "verify"),
     REPOSITORY_BEHIND("lag", Seen.BY_ALL, "another repository has newer WAL or a newer backup", "copy"),
     NO_BACKUP("restore", Seen.BY_ALL, "there is no backup to restore from", "backup"),
     BACKUP_OLD("restore", Seen.BY_ALL, "the newest backup is too old", "backup"),

@@ -132,7 +132,7 @@ final class VerifyText {
                 lines,
                 "NOT CHECKED",
                 report.unchecked().stream().map(ErrorText::inOneLine).toList());
-        if (report.isQuick() && report.unchecked().isEmpty()) {
+        if (report.isQuick() && report.damage().isEmpty() && report.unchecked().isEmpty()) {
             add(
                     lines,
                     "result",

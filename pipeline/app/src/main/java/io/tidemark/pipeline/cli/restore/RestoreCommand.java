@@ -130,6 +130,12 @@ public final class RestoreCommand implements Verb, GroupedOptions {
     boolean allowInvalidDatabase;
 
     @Option(
+            names = "--allow-incomplete-backup",
+            description =
+                    "Restore a backup that lacks a part of its cluster, if no sound one leads to the target. The server may not start.")
+    boolean allowIncompleteBackup;
+
+    @Option(
             names = "--yes",
             description =
                     "With --before: restore without asking. If several transactions match a DELETE or an UPDATE, the command fails. With --take-over: the old host is stopped.")
@@ -234,7 +240,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         ClusterSettings replaced = asked.become == null
                 ? context.cluster()
                 : context.configuration().cluster(asked.become);
-        RestoreRequest request = asked.request(context.workingDirectory(), times, replaced.dataDirectory());
+        RestoreRequest plain = asked.request(context.workingDirectory(), times, replaced.dataDirectory());
+        RestoreRequest request = allowIncompleteBackup ? plain.with(plain.goal().allowingIncomplete()) : plain;
         request = request.typedAs(typed(request));
         starting.start |= instant.isAsked && request.destination().standby() == null;
         ServerStart start = starting.of(context, request, startCommand());

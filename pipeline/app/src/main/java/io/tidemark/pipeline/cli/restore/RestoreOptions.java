@@ -27,7 +27,7 @@ final class RestoreOptions {
                     "latest immediate name xid lsn since exclusive action at-least allow-invalid-database"),
             new GroupedOptions.Group(
                     "The backup and the WAL",
-                    "backup repository timeline system-identifier branch repository-as-of database"),
+                    "backup repository timeline system-identifier branch repository-as-of database allow-incomplete-backup"),
             new GroupedOptions.Group(
                     "The restored server", "same-cluster become with-config config-dir tablespace-map pg-bin port log"),
             new GroupedOptions.Group(

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.tde.BackupSpares;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -127,7 +128,22 @@ final class Bookkeeping {
         if (!isChanged) {
             awaitDone(updateIndex(site, this::overview, INDEX_PATIENCE));
         }
+        awaitDone(sequential(() -> keepVerdicts(site.clock().instant()))
+                .timeout(INDEX_PATIENCE, site.cpu())
+                .onErrorComplete());
         new Reserve(forUpkeep()).fill(site.random(), site.clock().instant());
+    }
+
+    /** Judges some more backups of earlier versions, and adds all verdicts to the index, so that reports need not read those backups. */
+    private @Nullable RootInfo keepVerdicts(Instant now) {
+        RootInfo listed = info == null ? overview : info;
+        for (Inventory system : listed == null ? List.<Inventory>of() : listed.systems()) {
+            if (system.headsWithPacks().hasIndex()) {
+                system.whole().judgeNewestUnproven();
+                system.headsWithPacks().keepVerdicts(repository.objects(), now);
+            }
+        }
+        return listed;
     }
 
     /** The listing of the overview counts only if no later one was made. */

@@ -166,7 +166,7 @@ public record OnlineServer(
     }
 
     /** Whether the server encrypts its WAL. Then it certainly has keys, and a copy without them is useless. */
-    boolean encryptsWal() {
+    public boolean encryptsWal() {
         return isOn("pg_tde.wal_encrypt");
     }
 

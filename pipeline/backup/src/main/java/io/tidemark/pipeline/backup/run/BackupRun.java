@@ -2,6 +2,7 @@ package io.tidemark.pipeline.backup.run;
 
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.github.luben.zstd.ZstdCompressCtx;
@@ -67,7 +68,8 @@ import reactor.core.publisher.Mono;
  * <ol>
  *   <li>{@link #begin} chooses an earlier backup to build on, and says in every repository that this backup runs ({@link Intents}).
  *   <li>{@link #store} turns the files into packs, and uploads each pack to all repositories ({@link BackupFlow}).
- *   <li>{@link #publish} compares the result with its source once more ({@link FinalCheck}) and uploads the manifest. Only now the backup exists.
+ *   <li>{@link #publish} compares the result with its source once more ({@link FinalCheck}) and with what a cluster must have
+ *       ({@link ClusterGuard}), and uploads the manifest. Only now the backup exists.
  * </ol>
  *
  * <p>The steps follow each other, on changing threads. Closing the run frees everything, at any moment.
@@ -91,6 +93,7 @@ public final class BackupRun implements AutoCloseable {
     private final ConcurrentLinkedQueue<ChunkSlot> slots = new ConcurrentLinkedQueue<>();
     private final List<ManifestLine.Pack> packs = new ArrayList<>();
     private final EntryFindings findings;
+    private final ClusterGuard guard;
     private volatile Map<String, String> notes = Map.of();
     private EarlierPages earlier = EarlierPages.none("");
 
@@ -104,7 +107,9 @@ public final class BackupRun implements AutoCloseable {
             SystemIdentifier system,
             Node node,
             EncryptionDetector detector,
+            ClusterGuard guard,
             int pageBytes) {
+        this.guard = guard;
         this.parts = parts;
         this.settings = parts.settings();
         this.label = label;
@@ -171,7 +176,7 @@ public final class BackupRun implements AutoCloseable {
      */
     public Mono<Void> store(Flux<? extends Piece> pieces) {
         return new BackupFlow(parts, detector, () -> earlier, work, packing, targets, system, label)
-                .in(pieces)
+                .in(pieces.doOnNext(guard::see))
                 .transform(inTurn(stored -> {
                     packs.add(stored);
                     return intents.keep();
@@ -234,6 +239,7 @@ public final class BackupRun implements AutoCloseable {
         return Mono.fromCallable(() -> manifest(check))
                 .subscribeOn(parts.files())
                 .onErrorMap(IOException.class, Spill::failure)
+                .delayUntil(made -> requireWholeCluster(check.header(), made))
                 .flatMap(made -> targets.put(
                                 ObjectNames.manifest(system, label),
                                 made.body(parts.files()),
@@ -252,6 +258,17 @@ public final class BackupRun implements AutoCloseable {
                                 targets.whyDropped(),
                                 Duration.between(began, parts.clock().instant()),
                                 reading))));
+    }
+
+    /** The proof may have to read much WAL, so the intent is renewed first. */
+    private Mono<?> requireWholeCluster(Header header, ManifestBuilder.Made made) {
+        return Mono.fromCallable(() -> guard.seesAll(header))
+                .subscribeOn(parts.files())
+                .filter(seesAll -> !seesAll)
+                .flatMap(doubt -> intents.keep().then(sequential(() -> {
+                    guard.require(targets.remaining().get(0).objects(), header, made.lines(parts.files()));
+                    return null;
+                })));
     }
 
     private Mono<TdeSummary.Files> plainTables(FinalCheck check, Footer footer) {
@@ -300,6 +317,7 @@ public final class BackupRun implements AutoCloseable {
                 ManifestLine.Entry entry = builder.entry(next.get().line().bytes, check::finalLine);
                 check.require(entry, next.get().evidence());
                 findings.add(entry);
+                guard.add(entry);
             }
             return builder.end((digest, footer, frames) -> {
                 check.requireWhole(footer);

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.backup.run;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
+import io.tidemark.pipeline.catalog.heads.WholeCluster;
 import io.tidemark.pipeline.catalog.manifest.ManifestFrames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -13,7 +14,8 @@ final class ManifestFacts {
     private ManifestFacts() {}
 
     static Facts of(Facts common, Header header, Footer footer, long storedBytes, ManifestFrames frames) {
-        return common.with("label", header.label().value())
+        return WholeCluster.into(common)
+                .with("label", header.label().value())
                 .with("backup", header.backup().toString())
                 .with(
                         "parent",

@@ -62,6 +62,8 @@ public final class SeenKeys implements AutoCloseable {
     /** The databases that were dropped at each look so far. The backup may have files of any other one. */
     private @Nullable Set<Long> neverThere;
 
+    private @Nullable Set<String> firstNames;
+
     /** A relation's key, and the stored key files that contain it. */
     record RelationKey(Capture capture, InternalKey key) {}
 
@@ -94,6 +96,9 @@ public final class SeenKeys implements AutoCloseable {
     private Mono<Void> looked(Predicate<TdeFiles> isWorthOpening) {
         return Mono.defer(() -> source.read(Scope.FULL))
                 .flatMap(now -> {
+                    if (firstNames == null) {
+                        firstNames = now.headers().keySet();
+                    }
                     TdeFiles needed = now.withDropped(neverThere(now));
                     if (!isWorthOpening.test(now)) {
                         return Mono.empty();
@@ -189,6 +194,11 @@ public final class SeenKeys implements AutoCloseable {
     /** Returns pg_tde's files as they were at the last look. */
     public TdeFiles files() {
         return files;
+    }
+
+    /** Returns the names of the files that had a principal key at the first look. */
+    public Set<String> firstNames() {
+        return firstNames == null ? Set.of() : Set.copyOf(firstNames);
     }
 
     /** Whether pg_tde has any files, with keys or without. */

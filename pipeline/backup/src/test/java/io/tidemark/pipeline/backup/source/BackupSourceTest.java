@@ -124,7 +124,17 @@ final class BackupSourceTest {
                         "pg_serial",
                         "pg_snapshots",
                         "pg_multixact",
-                        "pg_multixact/members");
+                        "pg_multixact/members",
+                        "pg_multixact/members/0000",
+                        "pg_multixact/offsets",
+                        "pg_multixact/offsets/0000",
+                        "global/pg_filenode.map",
+                        "pg_commit_ts",
+                        "pg_logical",
+                        "pg_logical/mappings",
+                        "pg_logical/snapshots",
+                        "pg_stat",
+                        "pg_twophase");
     }
 
     @Test

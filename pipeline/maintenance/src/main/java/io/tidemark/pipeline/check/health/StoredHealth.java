@@ -2,6 +2,8 @@ package io.tidemark.pipeline.check.health;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.damage.NeededWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
@@ -73,7 +75,13 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                             + (all.size() == 1
                                     ? ""
                                     : "; and " + (all.size() - 1) + " more objects are corrupt or missing"),
-                    "take a new backup now (`tidemark backup`). `tidemark verify` says what is affected, and with --repair it takes intact objects from another repository");
+                    system.damage().findings().stream()
+                            .limit(1)
+                            .filter(first -> first.damage().kind() == Damage.Kind.INCOMPLETE)
+                            .map(KnownDamage.Finding::wayOutOfIncomplete)
+                            .findFirst()
+                            .orElse(
+                                    "take a new backup now (`tidemark backup`). `tidemark verify` says what is affected, and with --repair it takes intact objects from another repository"));
         }
     }
 

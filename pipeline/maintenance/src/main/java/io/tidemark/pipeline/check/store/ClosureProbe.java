@@ -33,7 +33,9 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
             }
             if (weighing.isEmpty()
                     && info.systems().stream()
-                            .allMatch(system -> system.damage().isEmpty()
+                            .allMatch(system -> system.through(repository.objects())
+                                            .damage()
+                                            .isEmpty()
                                     && system.backups().stream()
                                             .noneMatch(backup -> backup.state() == State.UNREADABLE))) {
                 sound(weighing, info);

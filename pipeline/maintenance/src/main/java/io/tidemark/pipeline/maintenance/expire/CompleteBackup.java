@@ -6,6 +6,8 @@ import static io.tidemark.pipeline.control.Together.together;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.cluster.ClusterProof;
+import io.tidemark.pipeline.catalog.cluster.ClusterVerdicts;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -15,6 +17,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
 import java.time.Instant;
@@ -57,6 +60,7 @@ record CompleteBackup(Inventory system, Backup backup, Header header) {
         Mono<String> damaged = repository
                 .objects()
                 .facts(ObjectNames.manifest(system.system(), label()))
+                .doOnNext(facts -> system.whole().verdicts().take(label(), facts))
                 .map(facts -> facts.whole("badBlocks").orElse(0))
                 .filter(badBlocks -> badBlocks > 0)
                 .map(badBlocks -> "has " + badBlocks + " damaged blocks");
@@ -65,6 +69,16 @@ record CompleteBackup(Inventory system, Backup backup, Header header) {
                 .map(missing -> "lacks " + missing.get(0));
         // Both are awaited, because a reader that is cancelled could still be using the inventory.
         return awaitList(together(List.of(damaged, lacking))).stream().findFirst();
+    }
+
+    /** Returns why this backup is not known to hold a whole cluster. The index is not asked. */
+    Optional<String> lack() {
+        ClusterVerdicts.Verdict verdict = system.whole().confirmed(header);
+        RuntimeException failure = verdict.failure();
+        if (failure != null) {
+            return Optional.of("cannot be read: " + SystemWords.of(failure));
+        }
+        return verdict.isWhole() ? Optional.empty() : Optional.of("lacks " + ClusterProof.text(verdict.missing()));
     }
 
     Outcome is(Fate fate, List<String> reasons, @Nullable Instant until) {

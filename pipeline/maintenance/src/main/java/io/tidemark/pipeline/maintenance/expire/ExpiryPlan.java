@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.catalog.needs.WalStretch;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
@@ -18,9 +19,11 @@ import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Verdict;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.maintenance.retention.RetentionProof;
+import io.tidemark.pipeline.maintenance.retention.SystemModels;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +37,15 @@ import org.jspecify.annotations.Nullable;
 final class ExpiryPlan {
     private final Repository repository;
     private final KnownTimelines known;
-    private final RetentionProof proof;
+    private final RetentionPolicy policy;
     private final Instant now;
     private final Map<BackupLabel, CompleteBackup> complete = new TreeMap<>();
     private final Map<BackupLabel, Optional<String>> faults = new TreeMap<>();
+    private final Map<BackupLabel, Optional<String>> faultsOfObjects = new HashMap<>();
+
+    /** The backups that were asked whether they hold a whole cluster, and are not known to. */
+    private final Set<Header> unproven = new HashSet<>();
+
     private final Set<SystemIdentifier> unreadable = new HashSet<>();
     private final Remarks problems = new Remarks();
     private final List<Verdict> verdicts = new ArrayList<>();
@@ -54,8 +62,7 @@ final class ExpiryPlan {
         this.repository = repository;
         this.now = now;
         this.known = KnownTimelines.of(repository, info, local);
-        this.proof = new RetentionProof(
-                policy.endingOn(known.latest()), known.all(), known.lines(), known.models(), this::isIntact);
+        this.policy = policy.endingOn(known.latest());
         CompleteBackup.all(info).forEach(backup -> complete.put(backup.label(), backup));
         info.systems().forEach(this::noteUnreadable);
         List<DatedBackup> ruled = new ArrayList<>();
@@ -90,9 +97,63 @@ final class ExpiryPlan {
         }
     }
 
+    /** Returns the proof that counts only on backups which hold a whole cluster. */
+    private RetentionProof proof() {
+        Map<SystemIdentifier, SystemModels> models = new HashMap<>(known.models());
+        models.replaceAll((system, both) -> both.withoutSound(unproven));
+        return new RetentionProof(policy, known.all(), known.lines(), models, this::isIntact);
+    }
+
+    /** Returns the proof that takes each backup for a whole cluster. What it keeps stays too, so no verdict makes a backup go earlier. */
+    private RetentionProof trustingProof() {
+        return new RetentionProof(
+                policy,
+                known.all(),
+                known.lines(),
+                known.models(),
+                backup -> faultOfObjects(backup.label()).isEmpty());
+    }
+
+    private Optional<String> faultOfObjects(BackupLabel label) {
+        return faultsOfObjects.computeIfAbsent(label, first -> backup(label).fault(repository));
+    }
+
     private boolean isIntact(DatedBackup backup) {
-        return faults.computeIfAbsent(backup.label(), label -> backup(label).fault(repository))
+        return faults.computeIfAbsent(
+                        backup.label(), label -> faultOfObjects(label).or(() -> lack(backup(label))))
                 .isEmpty();
+    }
+
+    private Optional<String> lack(CompleteBackup backup) {
+        Optional<String> lack = backup.lack();
+        lack.ifPresent(why -> unproven.add(backup.header()));
+        return lack;
+    }
+
+    /** Decides again as long as backups turn out to be incomplete. Before any backup goes, all that take its place are judged. */
+    private RetentionDecision decide(List<DatedBackup> all) {
+        while (true) {
+            int before = unproven.size();
+            RetentionDecision decided = proof().decide(all, now);
+            if (decided.kept().size() < all.size()) {
+                decided.kept().stream()
+                        .map(kept -> backup(kept.label()))
+                        .filter(kept -> !kept.system().whole().of(kept.header()).isWhole())
+                        .forEach(kept -> unproven.add(kept.header()));
+            }
+            if (unproven.size() == before) {
+                return unproven.isEmpty()
+                        ? decided
+                        : decided.and(trustingProof().decide(all, now));
+            }
+        }
+    }
+
+    private Optional<Objection> objection(DatedBackup unwanted, List<DatedBackup> others) {
+        return proof().objection(unwanted, others, known.latest(), now)
+                .or(() -> unproven.isEmpty()
+                        ? Optional.empty()
+                        : trustingProof().objection(unwanted, others, known.latest(), now));
     }
 
     private Verdict byLabel(CompleteBackup unwanted) {
@@ -101,8 +162,7 @@ final class ExpiryPlan {
                 .map(CompleteBackup::dated)
                 .toList();
         Optional<String> doubt = known.production().problem();
-        Optional<Objection> objection =
-                doubt.isPresent() ? Optional.empty() : proof.objection(unwanted.dated(), others, known.latest(), now);
+        Optional<Objection> objection = doubt.isPresent() ? Optional.empty() : objection(unwanted.dated(), others);
         Optional<String> reason = doubt.or(() -> objection.map(Objection::text));
         return new Verdict(
                 unwanted.dated(),
@@ -113,7 +173,8 @@ final class ExpiryPlan {
 
     /** Returns null if no backup is sound. Then all WAL stays. */
     private @Nullable RetentionDecision byRules(List<DatedBackup> all) {
-        RetentionDecision proved = proof.decide(all, now);
+        RetentionDecision proved = decide(all);
+        RetentionProof proof = proof();
         // These backups decide where the kept WAL begins, so the index alone must not speak for them.
         proved.wal().stream()
                 .filter(stretch -> stretch.to() == null)

@@ -130,7 +130,7 @@ final class Sweep {
                 new DamageRecords(repository.objects(), system.system()).names().collectList()));
         // A record that another process has written since the inventory was read must stay.
         if (!names.isEmpty()
-                && new Inventory(repository, system.system()).damage().isEmpty()) {
+                && new Inventory(repository, system.system()).recordedDamage().isEmpty()) {
             awaitDone(Flux.fromIterable(names)
                     .filterWhen(name -> repository
                             .objects()

@@ -72,7 +72,7 @@ public record RepositoryLoss(Kind kind, String what) {
         return List.copyOf(losses);
     }
 
-    /** Returns the kept backups that have all their packs and key files. */
+    /** Returns the kept backups that have all their packs and key files, and that hold a whole cluster. */
     private static List<Header> whole(Repository repository, Inventory system) {
         Set<BackupLabel> broken = BackupClosure.suspects(repository, system).stream()
                 .filter(backup ->
@@ -80,7 +80,8 @@ public record RepositoryLoss(Kind kind, String what) {
                 .map(RootInfo.Backup::label)
                 .collect(Collectors.toSet());
         return system.keptBackups().stream()
-                .filter(backup -> !broken.contains(backup.label()))
+                .filter(backup -> !broken.contains(backup.label())
+                        && system.whole().of(backup).incomplete() == null)
                 .toList();
     }
 

@@ -102,6 +102,11 @@ public record RetentionDecision(
         return and(other, "without the damaged backups, ", stretch -> stretch);
     }
 
+    /** Returns a decision that also keeps all that another one keeps. */
+    public RetentionDecision and(RetentionDecision other) {
+        return and(other, "", stretch -> stretch);
+    }
+
     private RetentionDecision and(RetentionDecision other, String when, UnaryOperator<WalStretch> stretches) {
         Map<DatedBackup, Verdict> kept = new HashMap<>();
         for (Verdict verdict : other.verdicts) {

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.maintenance.retention;
 
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
+import java.util.Set;
 
 /**
  * What can be restored from the backups of one system.
@@ -8,4 +10,15 @@ import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
  * @param stored has everything that is there. A backup that restores here may be worth keeping
  * @param sound lacks all that is known to be damaged. Only this model proves that one backup can replace another
  */
-public record SystemModels(RecoveryModel stored, RecoveryModel sound) {}
+public record SystemModels(RecoveryModel stored, RecoveryModel sound) {
+    /** Returns the same models, in which some more backups are not sound. */
+    public SystemModels withoutSound(Set<Header> backups) {
+        return new SystemModels(
+                stored,
+                new RecoveryModel(
+                        sound.timelines(),
+                        sound.backups().stream()
+                                .filter(one -> !backups.contains(one))
+                                .toList()));
+    }
+}

@@ -7,6 +7,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.cluster.ClusterVerdicts;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.DamageRecords;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
@@ -15,6 +16,7 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.inspect.gaps.LostPeriod;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
@@ -121,6 +124,7 @@ public final class Verify {
                     .filter(one -> request.share().has(ArchivedWal.sharedAs(one.object())))
                     .toList();
             if (sources.isEmpty() || pass == MOST_PASSES || !healing.heal(inventory, ours)) {
+                damage = withIncomplete(damage, inventory, backups);
                 return Optional.of(new VerifyReport(
                         system,
                         backups,
@@ -138,6 +142,21 @@ public final class Verify {
             verdicts.forgetRepaired();
             inventory = new Inventory(repository, system);
         }
+    }
+
+    /** Adds the backups that lack a part of their cluster. Each repository has the same fault, so there is nothing to record or to repair. */
+    private KnownDamage withIncomplete(KnownDamage damage, Inventory inventory, List<BackupLabel> backups) {
+        Map<BackupLabel, Damage> incomplete = new TreeMap<>();
+        for (ManifestLine.Header backup : inventory.completeBackups()) {
+            if (backups.contains(backup.label()) && !damage.affects(backup.label())) {
+                ClusterVerdicts.Verdict verdict = inventory.whole().confirmed(backup);
+                Optional.ofNullable(verdict.incomplete()).ifPresent(lack -> incomplete.put(backup.label(), lack));
+                Optional.ofNullable(verdict.failure())
+                        .map(Unit.Result::unchecked)
+                        .ifPresent(verdicts::add);
+            }
+        }
+        return damage.and(incomplete, any -> true);
     }
 
     private boolean isWanted(Damage lostManifest) {

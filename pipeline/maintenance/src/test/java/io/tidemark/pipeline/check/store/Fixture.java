@@ -22,6 +22,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.EventLog;
@@ -178,7 +179,7 @@ public final class Fixture {
                             name,
                             SealedBody.ofBytes(
                                     ByteBuffer.wrap(content),
-                                    digest -> more.apply(Facts.of(kind, digest, Instant.EPOCH, "test")
+                                    digest -> more.apply(TestRepository.facts(kind, digest, Instant.EPOCH)
                                             .with("segmentSize", WalSegmentSize.DEFAULT.bytes())),
                                     new Compress(1, Schedulers.immediate()))));
         }

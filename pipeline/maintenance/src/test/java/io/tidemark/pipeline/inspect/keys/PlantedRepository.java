@@ -34,6 +34,7 @@ import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.keys.OpenedRepository;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
@@ -277,7 +278,7 @@ public final class PlantedRepository implements AutoCloseable {
     private void put(ObjectName name, byte[] content, String kind, String time, UnaryOperator<Facts> more) {
         SealedBody body = SealedBody.ofBytes(
                 ByteBuffer.wrap(content),
-                digest -> more.apply(Facts.of(kind, digest, Instant.parse(time), "test")),
+                digest -> more.apply(TestRepository.facts(kind, digest, Instant.parse(time))),
                 COMPRESS);
         one(repository.objects().put(name, body));
     }

@@ -18,8 +18,8 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
 import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
-import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.sinks.ObjectName;
@@ -110,7 +110,7 @@ final class MadeTimelines implements AutoCloseable {
                         name,
                         SealedBody.ofBytes(
                                 ByteBuffer.wrap(content),
-                                digest -> Facts.of(kind, digest, MadeArchive.ARCHIVED, "test"),
+                                digest -> TestRepository.facts(kind, digest, MadeArchive.ARCHIVED),
                                 new Compress(1, archive.cpu()))));
     }
 

@@ -26,6 +26,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.RetentionRules;
@@ -70,6 +71,9 @@ public final class Estate {
     final MovedClock clock = new MovedClock();
     /** How many damaged blocks the next backups have. */
     int badBlocks;
+
+    /** Whether the next backups say that they hold a whole cluster. Without that they are incomplete, because they have no files. */
+    boolean areBackupsWhole = true;
     /** The timeline of the next segments and backups. */
     TimelineId timeline = TimelineId.FIRST;
 
@@ -257,7 +261,9 @@ public final class Estate {
     void put(ObjectName name, String kind, byte[] content) {
         SealedBody body = SealedBody.ofBytes(
                 ByteBuffer.wrap(content),
-                digest -> Facts.of(kind, digest, clock.now, "test")
+                digest -> (areBackupsWhole
+                                ? TestRepository.facts(kind, digest, clock.now)
+                                : Facts.of(kind, digest, clock.now, "test"))
                         .with("segmentSize", SIZE.bytes())
                         .with("badBlocks", badBlocks),
                 COMPRESS);

@@ -39,7 +39,9 @@ public record Damage(
         /** The segment was archived with a record at which replay ends. */
         BAD_RECORD,
         /** The records of the segment do not continue in its neighbour. */
-        BROKEN_CHAIN;
+        BROKEN_CHAIN,
+        /** The backup of this manifest lacks a part of its cluster. No record says so, because the backup itself shows it. */
+        INCOMPLETE;
 
         @Override
         public String toString() {

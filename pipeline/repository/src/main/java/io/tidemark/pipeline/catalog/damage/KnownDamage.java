@@ -8,9 +8,13 @@ import io.tidemark.pipeline.catalog.layout.CatalogName.Kind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.hint.ShownCommand;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +30,12 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
 
     /** @param backups those that cannot be restored because of it */
     public record Finding(Damage damage, List<BackupLabel> backups) {
+        /** Returns what to do about a backup that lacks a part of its cluster. No repair helps there. */
+        public String wayOutOfIncomplete() {
+            return "take a new backup now (`tidemark backup`). Then remove the incomplete one: "
+                    + ShownCommand.of("expire", backups.get(0));
+        }
+
         @Override
         public String toString() {
             return damage.why()
@@ -75,6 +85,23 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
                 backups,
                 Stream.concat(blocked.stream(), segments.stream().map(one -> new LogSpan(one, one)))
                         .toList());
+    }
+
+    /**
+     * Returns the same damage, with backups that lack a part of their cluster.
+     *
+     * @param matters whether a backup is worth a finding
+     */
+    public KnownDamage and(Map<BackupLabel, Damage> incomplete, Predicate<BackupLabel> matters) {
+        List<Finding> all = new ArrayList<>(findings);
+        Map<BackupLabel, Damage> unusable = new HashMap<>(backups);
+        incomplete.forEach((label, damage) -> {
+            unusable.putIfAbsent(label, damage);
+            if (matters.test(label)) {
+                all.add(new Finding(damage, List.of(label)));
+            }
+        });
+        return new KnownDamage(all, unusable, blocked);
     }
 
     /** Returns those of the backups that can be restored. */

@@ -52,6 +52,9 @@ public final class BackupHeads {
 
     private final Map<BackupLabel, RuntimeException> failures = new ConcurrentHashMap<>();
 
+    /** Whether a backup was found whole, and the index would gain by that. */
+    private volatile boolean hasNewVerdicts;
+
     public enum Depth {
         /** Headers and captures. Memory grows only with the number of backups, as the daemon needs it. */
         HEADERS,
@@ -113,7 +116,8 @@ public final class BackupHeads {
                         table.add(only(Pack.class, lines)),
                         null,
                         null,
-                        null));
+                        null,
+                        /* isWhole= */ false));
     }
 
     private static <T> List<T> only(Class<T> kind, List<ManifestLine> lines) {
@@ -180,6 +184,27 @@ public final class BackupHeads {
                         Map.Entry::getKey, one -> requireNonNull(one.getValue().totals())));
     }
 
+    /** Whether the index, the metadata that were read, or {@link #noteWhole} say that a backup holds a whole cluster. */
+    public boolean isWhole(BackupLabel label) {
+        return described.getOrDefault(label, head(label)).isWhole();
+    }
+
+    /** Whether the metadata of a backup are known, and nothing says yet that it holds a whole cluster. */
+    public boolean isUnproven(BackupLabel label) {
+        return described.getOrDefault(label, head(label)).totals() != null && !isWhole(label);
+    }
+
+    /** Notes for the index that a backup holds a whole cluster. */
+    public void noteWhole(BackupLabel label) {
+        if (!isWhole(label)) {
+            boolean wasUnproven = isUnproven(label);
+            described.put(label, described.getOrDefault(label, head(label)).asWhole());
+            if (wasUnproven && hasIndex() && !label.equals(heads.lastKey())) {
+                hasNewVerdicts = true;
+            }
+        }
+    }
+
     /** Emits heads that have a fact, and reads the metadata of those that lack it. Leaves out a manifest whose metadata cannot be read. */
     private Flux<Map.Entry<BackupLabel, Head>> described(
             SealedObjects objects, Collection<BackupLabel> labels, Function<Head, @Nullable Object> fact) {
@@ -188,7 +213,7 @@ public final class BackupHeads {
                         label -> Mono.just(described.getOrDefault(label, head(label)))
                                 .filter(head -> fact.apply(head) != null)
                                 .switchIfEmpty(objects.facts(ObjectNames.manifest(system, label))
-                                        .map(head(label)::with)
+                                        .map(described.getOrDefault(label, head(label))::with)
                                         .doOnNext(head -> described.put(label, head)))
                                 .map(head -> Map.entry(label, head))
                                 .onErrorComplete(Unreadable::isAboutOneObject),
@@ -196,11 +221,27 @@ public final class BackupHeads {
                         1));
     }
 
+    /** Whether the system has enough backups for an index. */
+    public boolean hasIndex() {
+        return heads.size() > MOST_NEW;
+    }
+
     /** Writes the index again if enough backups are new. Fails with the store's errors. */
     public void keep(SealedObjects objects, Instant now) {
-        if (heads.size() - cached.size() <= MOST_NEW) {
-            return;
+        if (heads.size() - cached.size() > MOST_NEW) {
+            write(objects, now);
         }
+    }
+
+    /** Writes the index again if backups were found whole that cannot say so themselves. Fails with the store's errors. */
+    public void keepVerdicts(SealedObjects objects, Instant now) {
+        if (hasNewVerdicts) {
+            write(objects, now);
+        }
+    }
+
+    private void write(SealedObjects objects, Instant now) {
+        hasNewVerdicts = false;
         HeadIndex.Content packs = HeadIndex.Content.empty();
         awaitEach(
                 described(objects, heads.keySet(), head -> head.totals() == null ? null : head.live()),

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param live the fact of {@code LiveBytes}; null if it was not read
  * @param note that of {@link BackupNote}; null if it was not read
  * @param totals null if they were not read
+ * @param isWhole whether the backup is known to hold a whole cluster
  */
 record Head(
         String version,
@@ -22,9 +23,14 @@ record Head(
         List<PackTable.Range> packs,
         @Nullable String live,
         @Nullable String note,
-        BackupHeads.@Nullable Totals totals) {
+        BackupHeads.@Nullable Totals totals,
+        boolean isWhole) {
     Head with(List<PackTable.Range> otherPacks, @Nullable String otherLive) {
-        return new Head(version, first, captures, otherPacks, otherLive, note, totals);
+        return new Head(version, first, captures, otherPacks, otherLive, note, totals, isWhole);
+    }
+
+    Head asWhole() {
+        return new Head(version, first, captures, packs, live, note, totals, /* isWhole= */ true);
     }
 
     Head with(Facts facts) {
@@ -36,6 +42,7 @@ record Head(
                 LiveBytes.fact(facts),
                 BackupNote.of(facts),
                 new BackupHeads.Totals(
-                        facts.whole("bytes").orElse(0), facts.whole("badBlocks").orElse(0)));
+                        facts.whole("bytes").orElse(0), facts.whole("badBlocks").orElse(0)),
+                isWhole || WholeCluster.isStatedIn(facts));
     }
 }

@@ -77,7 +77,8 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
                 json.has("bytes")
                         ? new BackupHeads.Totals(
                                 json.whole("bytes", 0, Long.MAX_VALUE), json.whole("badBlocks", 0, Long.MAX_VALUE))
-                        : null);
+                        : null,
+                json.has("wholeCluster"));
     }
 
     private static byte[] text(Content content) {
@@ -121,6 +122,9 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
             BackupHeads.Totals totals = head.totals();
             if (totals != null) {
                 out.name("bytes").value(totals.bytes()).name("badBlocks").value(totals.badBlocks());
+            }
+            if (head.isWhole()) {
+                out.name("wholeCluster").value(1);
             }
         });
     }

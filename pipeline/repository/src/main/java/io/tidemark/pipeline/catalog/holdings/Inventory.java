@@ -11,6 +11,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.cluster.ClusterVerdicts;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.DamageRecords;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
@@ -93,6 +94,7 @@ public final class Inventory {
     private final ReadOnce<Map<BackupLabel, BackupHeads.Totals>> totals =
             new ReadOnce<>(() -> heads().totals(objects(), completeLabels()));
     private final ReadOnce<KnownDamage> damage = new ReadOnce<>(this::readDamage);
+    private ClusterVerdicts verdicts = new ClusterVerdicts();
 
     public Inventory(SealedObjects objects, SystemIdentifier system) {
         this(objects, system, "system " + system);
@@ -110,7 +112,7 @@ public final class Inventory {
 
     /**
      * Lists a whole repository once, and returns an inventory for each system. Afterwards {@link #segments}, {@link #histories},
-     * {@link #manifests}, {@link #expiredWal}, {@link #marks} and {@link #damage()} need no request. Backups are opened only if there is damage.
+     * {@link #manifests}, {@link #expiredWal}, {@link #marks} and {@link #recordedDamage} need no request. Backups are opened only if there is damage.
      *
      * @param others gets the names that an inventory does not keep: those of conflicting WAL, and of segments that are stored only
      *     under pg_tde's encryption
@@ -126,7 +128,7 @@ public final class Inventory {
             inventory.wal.get().countStreamed(new StreamedSegments(objects, inventory.system), inventory::segmentSize);
             awaitDone(together(
                     sequential(inventory::expiredWal), sequential(inventory::marks), sequential(inventory::manifests)));
-            inventory.damage();
+            inventory.recordedDamage();
         }
         return List.copyOf(systems.values());
     }
@@ -174,6 +176,7 @@ public final class Inventory {
         same.heads.value = heads.value;
         same.backups.value = backups.value;
         same.damage.value = damage.value;
+        same.verdicts = verdicts;
         same.rivals.value = rivals.value;
         same.rivalWal.value = rivalWal.value;
         return same;
@@ -378,8 +381,18 @@ public final class Inventory {
         return keptBackups();
     }
 
-    /** Returns the damage that the repository remembers, as far as it matters. */
+    /** Returns whether the backups hold a whole cluster. */
+    public WholeBackups whole() {
+        return new WholeBackups(this, verdicts);
+    }
+
+    /** Returns the recorded damage, and the backups that {@link WholeBackups#incomplete} knows. */
     public KnownDamage damage() {
+        return recordedDamage().and(whole().incomplete(), unexpired()::contains);
+    }
+
+    /** Returns the damage that the repository remembers, as far as it matters. */
+    public KnownDamage recordedDamage() {
         return damage.get();
     }
 

@@ -123,6 +123,7 @@ public final class RepeatedLook {
         AtomicLong count = new AtomicLong();
         AtomicReference<Instant> newest = new AtomicReference<>(Instant.MIN);
         AtomicLong digest = new AtomicLong();
+        List<Inventory> earlier = systems;
         systems = Inventory.ofListing(
                 repository.store().list("").doOnNext(object -> {
                     count.incrementAndGet();
@@ -140,6 +141,10 @@ public final class RepeatedLook {
                 repository.objects(),
                 (system, name) -> {});
         systems.forEach(system -> {
+            earlier.stream()
+                    .filter(one -> one.system().equals(system.system()))
+                    .forEach(one ->
+                            system.whole().verdicts().takeOver(one.whole().verdicts()));
             system.backups();
             system.segmentSize();
             system.rivalWal();

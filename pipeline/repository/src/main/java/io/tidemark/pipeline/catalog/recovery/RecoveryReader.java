@@ -79,7 +79,8 @@ public final class RecoveryReader {
     public KnownDamage allDamage(WalSegmentSize size) {
         SegmentRuns stored = system.normalSegments().copy();
         stored.leaveOut(size);
-        return system.damage().blocking(damagedRecords.along(log(size), stored.spans(size), stored, any -> true));
+        return system.recordedDamage()
+                .blocking(damagedRecords.along(log(size), stored.spans(size), stored, any -> true));
     }
 
     /** Returns the log of the system. All who ask this reader share what has been read of its index. */
@@ -123,6 +124,12 @@ public final class RecoveryReader {
         RecoveryModel.Reach reach = model.without(damage).reach(path).orElse(null);
         if (reach == null) {
             return nothing(model.timelines().wal(), size);
+        }
+        List<Header> ends =
+                List.of(reach.leading().get(0), reach.whole().get(reach.whole().size() - 1));
+        if (system.whole().anyIncomplete(ends)) {
+            // The system knows that now, so the next window begins or ends with another backup.
+            return window(model, path);
         }
         WalReach wal = reach.wal();
         WalSegmentName next = path.segmentAt(wal.end(size), size);

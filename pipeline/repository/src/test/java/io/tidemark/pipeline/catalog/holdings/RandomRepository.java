@@ -25,6 +25,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
@@ -275,7 +276,7 @@ final class RandomRepository implements AutoCloseable {
                         name,
                         SealedBody.ofBytes(
                                 ByteBuffer.wrap(content),
-                                digest -> more.apply(Facts.of(kind, digest, written, "test")),
+                                digest -> more.apply(TestRepository.facts(kind, digest, written)),
                                 new Compress(1, archive.cpu()))));
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.heads.WholeCluster;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -82,7 +83,7 @@ public final class TestRepository {
 
     /** Stores compressed frames that expand to {@code plain}. The frames are stored as they are. */
     public long put(ObjectName name, String kind, byte[] frames, byte[] plain) {
-        Facts facts = Facts.of(kind, digest(plain), ARCHIVED, "test");
+        Facts facts = facts(kind, digest(plain), ARCHIVED);
         PutReceipt receipt = objects.put(
                         name, SealedBody.ofFrames(() -> Flux.just(Unpooled.wrappedBuffer(frames.clone())), () -> facts))
                 .block();
@@ -98,6 +99,12 @@ public final class TestRepository {
         objects.put(name, SealedBody.ofFrames(() -> Flux.just(Unpooled.wrappedBuffer(frame(file))), () -> facts))
                 .then()
                 .block();
+    }
+
+    /** Returns the metadata of a made-up object. A manifest says that it holds a whole cluster, as each one does that a backup stores. */
+    public static Facts facts(String kind, ContentDigest digest, Instant written) {
+        Facts common = Facts.of(kind, digest, written, "test");
+        return kind.equals("manifest") ? WholeCluster.into(common) : common;
     }
 
     public void putManifest(BackupLabel label, byte[] lines) {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.cluster.ClusterVerdicts;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -14,6 +15,7 @@ import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.stage.Buffers;
@@ -30,29 +32,34 @@ import reactor.core.publisher.Flux;
  * date: a corrupt backup is still tried if there is no other, and damaged WAL is read again first.
  */
 public record DamageDetour(RecoveryGoal goal, Draft draft) {
+    private static final String ALLOW = "--allow-incomplete-backup";
+
     /**
-     * Returns a draft with an earlier backup if the chosen one is corrupt or has bad blocks, and the result is the same. With {@code --immediate} it
-     * would not be the same.
+     * Returns a draft with an earlier backup if the chosen one is corrupt, incomplete or has bad blocks, and the result is the same. With
+     * {@code --immediate} it would not be the same.
      *
      * @param planning makes a draft that uses only the given backups
      */
     Draft avoiding(List<Header> backups, Function<List<Header>, Draft> planning) {
         Inventory system = draft.system().inventory();
-        Damage damage = system.damage().backups().get(draft.backup().label());
-        if (damage == null && (goal.backup() != null || draft.badBlocks() == 0)) {
+        Damage damage = system.recordedDamage().backups().get(draft.backup().label());
+        Damage incomplete = damage == null ? draft.verdict().incomplete() : null;
+        if (damage == null && incomplete == null && (goal.backup() != null || draft.badBlocks() == 0)) {
             return draft;
         }
-        String fault = "backup " + draft.backup().label()
-                + (damage == null
-                        ? " has " + Plural.of(draft.badBlocks(), "bad block")
-                        : " is damaged (" + damage.why() + ")");
-        List<Header> whole = system.damage().sound(backups);
+        String fault = incomplete != null
+                ? incomplete.why()
+                : "backup " + draft.backup().label()
+                        + (damage == null
+                                ? " has " + Plural.of(draft.badBlocks(), "bad block")
+                                : " is damaged (" + damage.why() + ")");
+        List<Header> whole = system.recordedDamage().sound(backups);
         return toSameEnd(
                         whole.stream()
                                 .filter(backup -> system.badBlocks(backup.label()) == 0)
                                 .toList(),
                         planning)
-                .or(() -> damage == null ? Optional.empty() : toSameEnd(whole, planning))
+                .or(() -> damage == null && incomplete == null ? Optional.empty() : toSameEnd(whole, planning))
                 .map(other -> other.noting(fault + ": an earlier backup is used, and more WAL is replayed ("
                         + (Math.max(
                                         0,
@@ -73,7 +80,15 @@ public record DamageDetour(RecoveryGoal goal, Draft draft) {
             return Optional.empty();
         }
         try {
-            return Optional.of(planning.apply(backups))
+            Draft found = planning.apply(backups);
+            if (found.verdict().incomplete() != null) {
+                return toSameEnd(
+                        backups.stream()
+                                .filter(one -> !one.equals(found.backup()))
+                                .toList(),
+                        planning);
+            }
+            return Optional.of(found)
                     .filter(other -> other.path().equals(draft.path())
                             && other.end().equals(draft.end())
                             && other.until().equals(draft.until())
@@ -82,6 +97,26 @@ public record DamageDetour(RecoveryGoal goal, Draft draft) {
                                     .endsBefore(draft.backup().redo()));
         } catch (TidemarkException | BranchUndecided noOtherWay) {
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Fails with {@link IntegrityFailed} if the backup lacks a part of its cluster, and the user has not allowed that.
+     */
+    public void requireWholeCluster(OwnCommand command) {
+        ClusterVerdicts.Verdict verdict = draft.verdict();
+        Damage incomplete = verdict.incomplete();
+        if (goal.incomplete() == RecoveryGoal.Incomplete.ALLOWED) {
+            return;
+        }
+        if (verdict.failure() != null) {
+            throw verdict.failure();
+        }
+        if (incomplete != null) {
+            throw new IntegrityFailed(
+                    incomplete.why() + ", so it is restored only with " + ALLOW,
+                    "restore to an earlier target, or from another repository. To get the files that this backup has: "
+                            + command.offer(List.of(new OwnCommand.Option(ALLOW, null))));
         }
     }
 
@@ -96,7 +131,8 @@ public record DamageDetour(RecoveryGoal goal, Draft draft) {
             if (damage.kind() == Damage.Kind.BAD_RECORD || damage.kind() == Damage.Kind.BROKEN_CHAIN) {
                 requireRecords(segment);
             } else if (others.stream()
-                    .allMatch(other -> other.system().inventory().damage().blocks(segment))) {
+                    .allMatch(
+                            other -> other.system().inventory().recordedDamage().blocks(segment))) {
                 requireReadable(segment);
             }
         }

@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.cluster.ClusterVerdicts;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.heads.BackupHeads;
@@ -107,7 +108,7 @@ public record Draft(
 
     private List<Damage> damagedWalBefore(Lsn limit) {
         WalSegmentSize size = segmentSize();
-        return system.inventory().damage().findings().stream()
+        return system.inventory().recordedDamage().findings().stream()
                 .map(KnownDamage.Finding::damage)
                 .filter(damage -> {
                     WalSegmentName segment = damage.object().walSegment();
@@ -122,9 +123,15 @@ public record Draft(
 
     /** Whether the repository remembers damage in something that this draft needs. */
     public boolean meetsDamage() {
-        return system.inventory().damage().affects(backup().label())
+        return system.inventory().recordedDamage().affects(backup().label())
                 || !damagedWal().isEmpty()
-                || badBlocks() > 0;
+                || badBlocks() > 0
+                || verdict().incomplete() != null;
+    }
+
+    /** Returns whether the backup holds a whole cluster. */
+    public ClusterVerdicts.Verdict verdict() {
+        return system.inventory().through(source.objects()).whole().of(backup());
     }
 
     /** Returns how many bad blocks the backup has found in the server's files. */

@@ -82,6 +82,16 @@ public final class ManifestSurvey {
         return survey;
     }
 
+    /** Does the same for a backup that is restored although it lacks a part of its cluster. Only the control file must be there. */
+    public static ManifestSurvey ofIncomplete(Flux<ManifestLine> lines) {
+        ManifestSurvey survey = await(lines.collect(ManifestSurvey::new, ManifestSurvey::accept));
+        if (survey.encrypted.isKnown()) {
+            survey.addKeyFiles();
+        }
+        survey.shared(CONTROL.name());
+        return survey;
+    }
+
     public ManifestLine.Header header() {
         if (header == null) {
             throw new IllegalStateException("a manifest without header was taken for a backup");

@@ -103,7 +103,10 @@ public final class PlanCompletion {
      * @param failures why other repositories gave no draft; the plan says it to the user
      */
     public RestorePlan complete(Draft draft, List<Draft> all, List<? extends Throwable> failures) {
-        ManifestSurvey survey = ManifestSurvey.of(draft.manifest());
+        new DamageDetour(request.goal(), draft).requireWholeCluster(request.command());
+        ManifestSurvey survey = draft.verdict().incomplete() == null
+                ? ManifestSurvey.of(draft.manifest())
+                : ManifestSurvey.ofIncomplete(draft.manifest());
         if (!draft.backup().equals(survey.header())) {
             throw new IntegrityFailed("manifest of backup " + draft.backup().label() + " changed while it was read");
         }

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,6 +57,9 @@ final class PlanNotes {
             notes.add(SERVER.of(
                     "an interrupted restore of another backup is there: what it has written is removed first"));
         }
+        Optional.ofNullable(draft.verdict().incomplete())
+                .ifPresent(damage -> notes.add(
+                        Note.Kind.DATA.of(damage.why() + ": the restored server may not start, or may lack data")));
         if (survey.badBlocks() > 0) {
             notes.add(SERVER.of("the backup found "
                     + Plural.of(

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param system null to choose it by the target
  * @param branches which content to follow, if WAL was archived with several contents
  * @param databases the names of the databases that come back with their data; empty for all
+ * @param incomplete whether a backup is restored that lacks a part of its cluster
  */
 public record RecoveryGoal(
         RecoveryTarget target,
@@ -28,7 +29,8 @@ public record RecoveryGoal(
         @Nullable BackupLabel backup,
         @Nullable SystemIdentifier system,
         List<BranchName> branches,
-        List<String> databases) {
+        List<String> databases,
+        Incomplete incomplete) {
     /** All databases, with all archived WAL. */
     public static final RecoveryGoal LATEST = new RecoveryGoal(
             new RecoveryTarget.Latest(),
@@ -62,6 +64,25 @@ public record RecoveryGoal(
         EXCLUSIVE
     }
 
+    public enum Incomplete {
+        REFUSED,
+        ALLOWED
+    }
+
+    /** A goal for which the backup must hold a whole cluster. */
+    public RecoveryGoal(
+            RecoveryTarget target,
+            Inclusion inclusion,
+            @Nullable TimelineId timeline,
+            Follow follow,
+            @Nullable RecoveryTarget atLeast,
+            @Nullable BackupLabel backup,
+            @Nullable SystemIdentifier system,
+            List<BranchName> branches,
+            List<String> databases) {
+        this(target, inclusion, timeline, follow, atLeast, backup, system, branches, databases, Incomplete.REFUSED);
+    }
+
     public RecoveryGoal {
         branches = List.copyOf(branches);
         databases = List.copyOf(databases);
@@ -77,32 +98,44 @@ public record RecoveryGoal(
     }
 
     public RecoveryGoal withTarget(RecoveryTarget other) {
-        return new RecoveryGoal(other, inclusion, timeline, follow, atLeast, backup, system, branches, databases);
+        return new RecoveryGoal(
+                other, inclusion, timeline, follow, atLeast, backup, system, branches, databases, incomplete);
     }
 
     public RecoveryGoal withInclusion(Inclusion other) {
-        return new RecoveryGoal(target, other, timeline, follow, atLeast, backup, system, branches, databases);
+        return new RecoveryGoal(
+                target, other, timeline, follow, atLeast, backup, system, branches, databases, incomplete);
     }
 
     /** Returns the goal on a timeline that Tidemark has found, unless it is the one that the user has named. */
     public RecoveryGoal withTimeline(TimelineId other) {
         Follow how = other.equals(timeline) || follow != Follow.TARGET ? follow : Follow.CHOSEN;
-        return new RecoveryGoal(target, inclusion, other, how, atLeast, backup, system, branches, databases);
+        return new RecoveryGoal(
+                target, inclusion, other, how, atLeast, backup, system, branches, databases, incomplete);
     }
 
     public RecoveryGoal withFollow(Follow other) {
-        return new RecoveryGoal(target, inclusion, timeline, other, atLeast, backup, system, branches, databases);
+        return new RecoveryGoal(
+                target, inclusion, timeline, other, atLeast, backup, system, branches, databases, incomplete);
     }
 
     public RecoveryGoal withBackup(BackupLabel other) {
-        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, other, system, branches, databases);
+        return new RecoveryGoal(
+                target, inclusion, timeline, follow, atLeast, other, system, branches, databases, incomplete);
     }
 
     public RecoveryGoal withSystem(SystemIdentifier other) {
-        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, backup, other, branches, databases);
+        return new RecoveryGoal(
+                target, inclusion, timeline, follow, atLeast, backup, other, branches, databases, incomplete);
+    }
+
+    public RecoveryGoal allowingIncomplete() {
+        return new RecoveryGoal(
+                target, inclusion, timeline, follow, atLeast, backup, system, branches, databases, Incomplete.ALLOWED);
     }
 
     public RecoveryGoal withDatabases(List<String> other) {
-        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, backup, system, branches, other);
+        return new RecoveryGoal(
+                target, inclusion, timeline, follow, atLeast, backup, system, branches, other, incomplete);
     }
 }

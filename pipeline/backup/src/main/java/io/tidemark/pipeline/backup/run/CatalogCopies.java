@@ -1,0 +1,151 @@
+package io.tidemark.pipeline.backup.run;
+
+import io.tidemark.crypto.postgres.ForkNumber;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.catalog.cluster.BackupListing;
+import io.tidemark.pipeline.catalog.cluster.ClusterFiles;
+import io.tidemark.pipeline.catalog.cluster.RequiredParts;
+import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.catalog.names.BackupNames;
+import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.wal.heap.HeapPage;
+import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the catalogs that say what a cluster must have, so that a backup need not read them back from a repository. It reads them from the data
+ * directory if that is on this host. Otherwise it copies them while the server sends them. For one thread at a time.
+ */
+final class CatalogCopies implements ClusterFiles {
+    /** A cluster with more than this in its relation maps and catalogs needs the repository. */
+    private static final int MOST_BYTES = 4 << 20;
+
+    private static final int BEGINNING_BYTES = 1 << 20;
+    private static final FilePath CONTROL = FilePath.of(PgControl.PATH);
+
+    private final @Nullable Path root;
+    private final int postgres;
+    private final int pageBytes;
+    private final Map<FilePath, ByteArrayOutputStream> copies = new HashMap<>();
+    private int room = MOST_BYTES;
+    private boolean hasAnsweredAll = true;
+
+    /** @param root the data directory; null if the server sends its files */
+    CatalogCopies(@Nullable Path root, int postgres, int pageBytes) {
+        this.root = root;
+        this.postgres = postgres;
+        this.pageBytes = pageBytes;
+    }
+
+    /** Sees each piece before its memory is used again. */
+    void see(Piece piece) {
+        for (Piece one : piece.pieces()) {
+            if (one instanceof Chunk chunk && isWanted(chunk.file().file())) {
+                copy(chunk);
+            }
+        }
+    }
+
+    /** The control file on disk may have a later checkpoint. A shared catalog has a user's number after VACUUM FULL. */
+    private boolean isWanted(SourceFile file) {
+        RelationSegment relation = file.relation();
+        if (root != null || relation == null) {
+            return root == null
+                    ? BackupListing.isSmallPart(file.path())
+                    : file.path().equals(CONTROL);
+        }
+        long number = relation.locator().relation();
+        return relation.fork() == ForkNumber.MAIN
+                && (relation.locator().database() != 0
+                        ? number == NamingCatalog.RELATION.table()
+                        : number == NamingCatalog.DATABASE.table()
+                                || number == RequiredParts.TABLESPACES
+                                || number >= BackupNames.FIRST_OF_USERS
+                                        && file.stat().size() <= MOST_BYTES / 16);
+    }
+
+    private void copy(Chunk chunk) {
+        SourceFile file = chunk.file().file();
+        ByteArrayOutputStream copy = chunk.firstPage() == 0
+                ? copies.computeIfAbsent(file.path(), first -> new ByteArrayOutputStream())
+                : copies.get(file.path());
+        if (copy == null) {
+            return;
+        }
+        byte[] bytes = chunk.slot().plain();
+        RelationSegment relation = file.relation();
+        int step = relation == null ? Math.min(chunk.length(), PgControl.FILE_BYTES) : pageBytes;
+        // Only the beginning of a key file matters.
+        int end = relation != null ? chunk.length() : copy.size() == 0 ? step : 0;
+        for (int at = 0; at + step <= end && step > 0; at += step) {
+            if (relation != null && relation.locator().database() != 0 && !namesATablespace(bytes, at)) {
+                continue;
+            }
+            if (room < step && !file.path().equals(CONTROL)) {
+                copies.remove(file.path());
+                return;
+            }
+            copy.write(bytes, at, step);
+            room -= step;
+        }
+    }
+
+    private boolean namesATablespace(byte[] pagesOfPgClass, int at) {
+        return new HeapPage(ByteBuffer.wrap(pagesOfPgClass, at, pageBytes))
+                .rows().stream().anyMatch(row -> RequiredParts.inOtherTablespace(row, postgres) != null);
+    }
+
+    @Override
+    public Optional<byte[]> beginning(FilePath file) {
+        try (InputStream in = open(file)) {
+            return Optional.of(in.readNBytes(BEGINNING_BYTES));
+        } catch (IOException notAtHand) {
+            hasAnsweredAll = false;
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void pages(FilePath file, Consumer<ByteBuffer> pages) {
+        byte[] page = new byte[pageBytes];
+        try (InputStream in = open(file)) {
+            while (in.readNBytes(page, 0, pageBytes) == pageBytes) {
+                pages.accept(ByteBuffer.wrap(page));
+            }
+        } catch (IOException notAtHand) {
+            hasAnsweredAll = false;
+        }
+    }
+
+    /** A file on disk may be newer than the backup. It still names everything that was there all the time. */
+    private InputStream open(FilePath file) throws IOException {
+        ByteArrayOutputStream copy = copies.get(file);
+        if (copy != null) {
+            return new ByteArrayInputStream(copy.toByteArray());
+        }
+        if (root == null) {
+            throw new NoSuchFileException(file.toString());
+        }
+        return Files.newInputStream(file.under(root));
+    }
+
+    /** Whether each file that was asked for was at hand. */
+    boolean hasAnsweredAll() {
+        return hasAnsweredAll;
+    }
+}
