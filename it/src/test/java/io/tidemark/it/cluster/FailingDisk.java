@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.UUID;
 
 /** A disk with ext4 whose power can fail: it then loses all writes that were not synced. Only root can make one. */
 public final class FailingDisk {
@@ -21,13 +22,23 @@ public final class FailingDisk {
 
     /** Mounts a new disk on an empty directory. Skips the test if that is not allowed. The caller unmounts it. */
     public FailingDisk(Path point) throws IOException {
+        this(point, UUID.randomUUID());
+    }
+
+    /** @param hashSeed decides in which order a directory lists its entries */
+    public FailingDisk(Path point, UUID hashSeed) throws IOException {
         this.point = point;
         this.image = point.resolveSibling(point.getFileName() + ".ext4");
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(BYTES);
         }
         assumeTrue(
-                Mounts.succeeds("mkfs.ext4", "-q", "-E", "lazy_itable_init,lazy_journal_init", image.toString())
+                Mounts.succeeds(
+                                "mkfs.ext4",
+                                "-q",
+                                "-E",
+                                "lazy_itable_init,lazy_journal_init,hash_seed=" + hashSeed,
+                                image.toString())
                         && mount(),
                 "needs: mkfs.ext4, and the right to mount an image");
     }

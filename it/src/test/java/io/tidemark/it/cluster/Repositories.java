@@ -8,8 +8,11 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Abandoned;
 import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
+import io.tidemark.pipeline.catalog.manifest.ManifestReader;
 import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.PutReceipt;
@@ -34,6 +37,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -103,6 +107,42 @@ public final class Repositories {
                                 manifest, same -> Facts.parse(name.value(), facts.toString()), objects.compress(3))));
             }
         });
+    }
+
+    /**
+     * Writes a manifest again as version 1.3.0 did, which did not compare a backup with its cluster.
+     *
+     * @param lost paths that the backup loses, with everything below them
+     */
+    public static void asOfVersion13(Cluster cluster, String label, String... lost) throws IOException {
+        List<FilePath> paths = Stream.of(lost).map(FilePath::of).toList();
+        opened(cluster, (store, objects) -> {
+            ObjectName name = known(objects.names("")
+                    .filter(one -> one.value().endsWith(label + "/manifest"))
+                    .next());
+            Facts facts = known(objects.facts(name)).without("wholeCluster").without("frames");
+            ManifestWriter writer = new ManifestWriter();
+            ByteArrayOutputStream text = new ByteArrayOutputStream();
+            known(ManifestReader.lines(objects.file(name), label).collectList()).stream()
+                    .filter(line -> !(line instanceof ManifestLine.Footer)
+                            && paths.stream().noneMatch(path -> isAtOrBelow(line, path)))
+                    .forEach(line -> text.writeBytes(writer.line(line)));
+            text.writeBytes(ManifestLineWriter.write(writer.footer()));
+            store.delete(name).block();
+            known(objects.put(
+                    name,
+                    SealedBody.ofBytes(ByteBuffer.wrap(text.toByteArray()), facts::describing, objects.compress(3))));
+        });
+        try (Stream<Path> all = Files.walk(cluster.repository("local"))) {
+            all.forEach(cluster.programs().account()::give);
+        }
+    }
+
+    private static boolean isAtOrBelow(ManifestLine line, FilePath path) {
+        FilePath own = line instanceof ManifestLine.Entry entry
+                ? entry.path()
+                : line instanceof ManifestLine.Tablespace tablespace ? tablespace.link() : null;
+        return own != null && (own.equals(path) || own.isBelow(path));
     }
 
     /** Opens the cluster's repository {@code local} and does the work. */
