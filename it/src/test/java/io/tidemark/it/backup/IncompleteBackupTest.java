@@ -124,6 +124,15 @@ final class IncompleteBackupTest {
         assertThat(copy.resolve("base/5/PG_VERSION")).exists();
     }
 
+    /** The same files are missing in an excerpt, which restores without the option. But this is the backup of a running server. */
+    @Test
+    void backupOfARunningServer_isNoExcerpt() throws Exception {
+        oldBackup("global/1260", "pg_multixact/members/0000", "pg_multixact/offsets/0000");
+
+        assertThat(cluster.fails(4, "restore", "--to", cluster.directory() + "/copy"))
+                .contains("--allow-incomplete-backup");
+    }
+
     @Test
     void incompleteBackupAmongManyOthers_takesNoPlaceOfASoundOne_andExpiresWhenItsTurnComes() throws Exception {
         List<String> labels = new ArrayList<>(List.of(oldBackup(), oldBackup(), oldBackup(), oldBackup("base/5")));

@@ -42,7 +42,7 @@ final class VersionTest {
                 """.formatted(scratch))
                 .toString();
         String data = scratch.resolve("data").toString();
-        tidemark("restore", "--config", configuration, "--to", data, "--immediate", "--allow-incomplete-backup");
+        tidemark("restore", "--config", configuration, "--to", data, "--immediate");
         assertThat(shell(frozen + "/fill-in data").code()).isZero();
         List<Path> before = manifests();
 

@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +58,7 @@ final class FrozenEncryptedTest {
     @ParameterizedTest
     @ValueSource(strings = {"20261228T135002Z-b66112", "20261228T135007Z-5400bd"})
     void backup_comesBackAsTheServerHadEncryptedIt(String label) throws IOException {
-        tidemark("restore", "--to", directory + "/data", "--backup", label, "--allow-incomplete-backup");
+        tidemark("restore", "--to", directory + "/data", "--backup", label);
 
         assertThat(digests(label))
                 .hasSize(3)
@@ -69,7 +68,7 @@ final class FrozenEncryptedTest {
 
     @Test
     void archivedAndStreamedWal_isFetchedEncrypted_andIsTheServersOwn() throws IOException {
-        tidemark("restore", "--to", directory + "/data", "--allow-incomplete-backup");
+        tidemark("restore", "--to", directory + "/data");
 
         assertThat(digests("wal")).containsKey(STREAMED).allSatisfy((segment, digest) -> {
             String fetched = "data/pg_wal/" + segment;
@@ -93,8 +92,8 @@ final class FrozenEncryptedTest {
     }
 
     @Test
-    void verify_findsNoDamagedObject() {
-        requireNoDamagedObject();
+    void verify_findsNoDamage() {
+        tidemark("verify");
     }
 
     @Test
@@ -144,7 +143,7 @@ final class FrozenEncryptedTest {
         tidemark("init", "--without-recovery-key");
 
         assertThat(originals).isNotEmpty().allMatch(Files::exists);
-        requireNoDamagedObject();
+        tidemark("verify");
     }
 
     @Test
@@ -153,7 +152,7 @@ final class FrozenEncryptedTest {
         assertThat(Python.run(List.of("cp", "-R", HOME + "/claim", holds)).code())
                 .isZero();
 
-        requireNoDamagedObject();
+        tidemark("verify");
         assertThat(tidemark("filling", "--claims"))
                 .contains(
                         "56a0e6d4e8bf on backup 20261228T135002Z-b66112 in local, for db1:/srv/copy since 2027-01-03");
@@ -161,22 +160,7 @@ final class FrozenEncryptedTest {
         assertThat(Path.of(holds)).isEmptyDirectory();
     }
 
-    /** Both backups have only a dozen files of their cluster, and verify says so. */
-    private void requireNoDamagedObject() {
-        String report = tidemark(4, "verify", "--json");
-        assertThat(Pattern.compile("\"state\": *\"([a-z-]+)\"")
-                        .matcher(report)
-                        .results()
-                        .map(found -> found.group(1)))
-                .containsExactly("incomplete", "incomplete");
-        assertThat(report).containsPattern("\"notChecked\": *\\[]");
-    }
-
     private String tidemark(String... words) {
-        return tidemark(0, words);
-    }
-
-    private String tidemark(int code, String... words) {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "TIDEMARK_DAEMON__START=never",
@@ -186,7 +170,7 @@ final class FrozenEncryptedTest {
                 directory + "/tidemark.yaml"));
         command.addAll(List.of(words));
         Python.Outcome outcome = Python.run(command);
-        assertThat(outcome.code()).as(outcome.err()).isEqualTo(code);
+        assertThat(outcome.code()).as(outcome.err()).isZero();
         return new String(outcome.bytes(), StandardCharsets.UTF_8);
     }
 }

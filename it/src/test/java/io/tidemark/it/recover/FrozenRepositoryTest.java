@@ -21,6 +21,7 @@ import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -144,8 +145,7 @@ class FrozenRepositoryTest {
                 "--config=/dev/null",
                 "--to",
                 restored.toString(),
-                "--immediate",
-                "--allow-incomplete-backup"));
+                "--immediate"));
         for (String setting : List.of(
                 "cluster.frozen.data-directory=" + temporary.resolve("origin"),
                 "cluster.frozen.root=" + Frozen.rootHex(),
@@ -159,6 +159,8 @@ class FrozenRepositoryTest {
         Python.Outcome outcome = Python.run(command);
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
+        assertThat(new String(outcome.bytes(), StandardCharsets.UTF_8) + outcome.err())
+                .contains("lacks pg_multixact/offsets/0000");
         for (Frozen.Item file : Frozen.files()) {
             // restore appends its settings to this file
             if (!file.name().equals("postgresql.auto.conf")) {

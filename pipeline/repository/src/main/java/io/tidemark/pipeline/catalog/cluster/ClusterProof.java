@@ -87,6 +87,11 @@ public record ClusterProof(SealedObjects objects, Header backup, Flux<ManifestLi
                 && (directories.contains(path.substring(0, slash)) || isBelow(path.substring(0, slash), directories));
     }
 
+    /** Returns a sentence about a stored backup. */
+    public static String lackOf(Header backup, List<String> missing) {
+        return "backup " + backup.label() + " lacks " + text(missing) + ", which its cluster needs";
+    }
+
     /** Returns the first paths for a message. */
     public static String text(List<String> missing) {
         return String.join(", ", missing.subList(0, Math.min(MOST_NAMED, missing.size())))

@@ -34,7 +34,7 @@ public final class ClusterVerdicts {
 
     /**
      * @param missing the paths that the backup is known to lack
-     * @param incomplete the same for reports; null if there are none
+     * @param incomplete the same for reports; null if there are none, or if the backup is {@linkplain RequiredParts#isExcerpt an excerpt}
      * @param failure why the backup could not be judged; null if it was
      */
     public record Verdict(
@@ -44,7 +44,7 @@ public final class ClusterVerdicts {
         private static final Verdict WHOLE = new Verdict(List.of(), null, null);
 
         public boolean isWhole() {
-            return incomplete == null && failure == null;
+            return missing.isEmpty() && failure == null;
         }
     }
 
@@ -100,18 +100,18 @@ public final class ClusterVerdicts {
                                     ManifestReader.lines(objects.file(name), name.value())
                                             .doOnNext(line -> linesRead.incrementAndGet()))
                             .missing();
-            String why =
-                    "backup " + backup.label() + " lacks " + ClusterProof.text(missing) + ", which its cluster needs";
-            return missing.isEmpty()
-                    ? Verdict.WHOLE
-                    : new Verdict(
-                            missing,
-                            Damage.of(
-                                    manifest,
-                                    Damage.Kind.INCOMPLETE,
-                                    why,
-                                    backup.stop().time()),
-                            null);
+
+            if (missing.isEmpty() || RequiredParts.isExcerpt(backup, missing)) {
+                return new Verdict(missing, null, null);
+            }
+            return new Verdict(
+                    missing,
+                    Damage.of(
+                            manifest,
+                            Damage.Kind.INCOMPLETE,
+                            ClusterProof.lackOf(backup, missing),
+                            backup.stop().time()),
+                    null);
         } catch (RuntimeException failure) {
             if (failure instanceof StoreUnavailable || !Unreadable.isFromRepository(failure)) {
                 throw failure;

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.catalog.cluster;
 import static io.tidemark.pipeline.catalog.cluster.ReplayedChange.oid;
 
 import io.tidemark.pipeline.catalog.cluster.ReplayedChange.Kind;
+import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.postgres.PgControl;
@@ -53,6 +54,10 @@ public final class RequiredParts {
             "pg_wal",
             "pg_xact");
 
+    /** An excerpt lacks files in each of these directories. A single accident takes files from only one of them, or the directory itself. */
+    private static final List<String> OF_EXCERPTS =
+            List.of("global/", "pg_multixact/members/", "pg_multixact/offsets/");
+
     private static final String GLOBAL = "global";
     private static final long DEFAULT_TABLESPACE = 1663;
     private static final long GLOBAL_TABLESPACE = 1664;
@@ -87,6 +92,19 @@ public final class RequiredParts {
     /** Whether the backup has every part, as far as the content of the files is at hand. If not, its WAL may still explain that. */
     public boolean areThere() {
         return missing().isEmpty();
+    }
+
+    /**
+     * Whether a stored backup is of a stopped directory in which somebody had left only chosen files. Earlier versions accepted that. No server can have
+     * run in such a directory, and none starts from its restore, so it is no damage. It still replaces no other backup.
+     *
+     * @param missing the paths that the backup lacks
+     */
+    static boolean isExcerpt(Header backup, List<String> missing) {
+        return backup.origin() == BackupOrigin.STOPPED
+                && OF_EXCERPTS.stream()
+                        .allMatch(directory -> missing.stream().anyMatch(path -> path.startsWith(directory)))
+                && !missing.contains("base");
     }
 
     /** Returns the parts that each cluster has, and that the backup lacks. This reads no file. */

@@ -104,7 +104,7 @@ public final class PlanCompletion {
      */
     public RestorePlan complete(Draft draft, List<Draft> all, List<? extends Throwable> failures) {
         new DamageDetour(request.goal(), draft).requireWholeCluster(request.command());
-        ManifestSurvey survey = draft.verdict().incomplete() == null
+        ManifestSurvey survey = draft.verdict().missing().isEmpty()
                 ? ManifestSurvey.of(draft.manifest())
                 : ManifestSurvey.ofIncomplete(draft.manifest());
         if (!draft.backup().equals(survey.header())) {

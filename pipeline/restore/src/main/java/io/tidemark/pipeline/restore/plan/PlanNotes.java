@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.plan;
 import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
+import io.tidemark.pipeline.catalog.cluster.ClusterProof;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.Plural;
@@ -19,7 +20,6 @@ import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -57,9 +57,11 @@ final class PlanNotes {
             notes.add(SERVER.of(
                     "an interrupted restore of another backup is there: what it has written is removed first"));
         }
-        Optional.ofNullable(draft.verdict().incomplete())
-                .ifPresent(damage -> notes.add(
-                        Note.Kind.DATA.of(damage.why() + ": the restored server may not start, or may lack data")));
+        List<String> missing = draft.verdict().missing();
+        if (!missing.isEmpty()) {
+            notes.add(Note.Kind.DATA.of(ClusterProof.lackOf(draft.backup(), missing)
+                    + ": the restored server may not start, or may lack data"));
+        }
         if (survey.badBlocks() > 0) {
             notes.add(SERVER.of("the backup found "
                     + Plural.of(
