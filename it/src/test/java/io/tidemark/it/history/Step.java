@@ -19,6 +19,7 @@ enum Step {
     TENANT_WORKS(6, history -> history.layout().encrypted(), Tenants::work),
     TENANT_LEAVES(5, Tenants::exist, Tenants::leave),
     BACKUP(4, history -> true, Backups::online),
+    BACKUP_WITHOUT_A_PART(1, History::isHealthy, Backups::withoutAPart),
     BACKUP_WHILE_STOPPED(1, History::isHealthy, Backups::stopped),
     EXPIRE(2, history -> true, Backups::expire),
     HOLD(1, History::isHealthy, Backups::hold),
