@@ -73,7 +73,7 @@ public final class PartialWal {
                     .filter(first -> history.ancestors().stream()
                             .anyMatch(one -> candidates.contains(first.withTimeline(one.timeline()))))
                     .filter(first -> !isComplete(first))
-                    .ifPresent(first -> add(first, history));
+                    .ifPresent(first -> add(first, history, any -> true));
         }
         for (TimelineId timeline : candidates.timelines()) {
             WalSegmentName last = candidates.extent(timeline).orElseThrow().last();
@@ -94,8 +94,11 @@ public final class PartialWal {
                 .max(Comparator.naturalOrder());
         if (branch.isEmpty()) {
             addWithoutBranchPoint(last, isNamed);
-        } else if (isNamed || !isContinued(last, branch)) {
-            add(last, TimelineHistory.none(last.timeline()));
+        } else if (!isContinued(last, branch)) {
+            add(last, TimelineHistory.none(last.timeline()), any -> true);
+        } else if (isNamed) {
+            // After a switchover, the file has only a checkpoint. A plan need not depend on it then.
+            add(last, TimelineHistory.none(last.timeline()), PartialSegments.Cut::mayHaveATarget);
         }
     }
 
@@ -118,7 +121,7 @@ public final class PartialWal {
         }
     }
 
-    private void add(WalSegmentName segment, TimelineHistory history) {
+    private void add(WalSegmentName segment, TimelineHistory history, Predicate<PartialSegments.Cut> isNeeded) {
         Lsn known = wal.unfinishedEnd(segment).orElse(segment.start(size));
         PartialSegments.Source source = wasCompleted(segment)
                 ? null
@@ -130,7 +133,7 @@ public final class PartialWal {
         }
         try {
             PartialSegments.Cut cut = await(files().read(source));
-            if (source.isServedBy(cut) && cut.end().isAfter(known)) {
+            if (source.isServedBy(cut) && cut.end().isAfter(known) && isNeeded.test(cut)) {
                 addUnfinished(segment, cut.end());
             }
         } catch (KeysFailed why) {

@@ -6,12 +6,15 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.WrittenEnd;
+import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalPageHeader;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.wal.rmgr.XlogData;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +31,7 @@ final class PartialRecords {
     private Lsn lastEnd = Lsn.INVALID;
     private long fingerprint;
     private boolean isOfOtherHistory;
+    private boolean mayHaveATarget;
 
     private PartialRecords(WalSegmentName segment, WalSegmentSize size, Lsn branch) {
         this.start = segment.start(size);
@@ -48,6 +52,10 @@ final class PartialRecords {
         if (end.isAfter(branch)) {
             isOfOtherHistory |= record.start().lsn().isBefore(branch);
         } else {
+            // The rest of a record from the segment before may be that of a commit.
+            mayHaveATarget |= !lastEnd.isValid() && record.start().lsn().isAfter(start.plus(WalPageHeader.LONG_BYTES))
+                    || record.resourceManager().equals(RmgrId.XACT)
+                    || MainData.of(record) instanceof XlogData.RestorePoint;
             lastEnd = end;
             fingerprint = 31 * fingerprint + Objects.hash(end, record.xid(), RecordTime.of(record));
         }
@@ -71,6 +79,11 @@ final class PartialRecords {
     /** A timeline is always left between two records. So a server that has a record across the branch point has written other WAL. */
     boolean isOfOtherHistory() {
         return isOfOtherHistory;
+    }
+
+    /** Whether it may end a transaction, or have a restore point, before the branch point. */
+    boolean mayHaveATarget() {
+        return mayHaveATarget || !lastEnd.isValid();
     }
 
     /** Whether both have the same records up to the branch point. */

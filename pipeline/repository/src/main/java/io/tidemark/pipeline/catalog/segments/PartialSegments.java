@@ -60,8 +60,18 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
         }
     }
 
-    /** One file, which has been read and has the segment's WAL up to {@code end}. */
-    public record Cut(SystemIdentifier system, WalSegmentName segment, WalSegmentSize size, CatalogName file, Lsn end)
+    /**
+     * One file, which has been read and has the segment's WAL up to {@code end}.
+     *
+     * @param mayHaveATarget false if that WAL has neither the end of a transaction nor a restore point
+     */
+    public record Cut(
+            SystemIdentifier system,
+            WalSegmentName segment,
+            WalSegmentSize size,
+            CatalogName file,
+            Lsn end,
+            boolean mayHaveATarget)
             implements Beginning {
         @Override
         public ObjectName object() {
@@ -260,7 +270,8 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
                             + other.file().objectName() + " have different WAL before the branch point "
                             + source.branch() + ": two servers wrote the same timeline");
                 });
-        return new Cut(system, source.segment(), size, best.file(), end);
+        return new Cut(
+                system, source.segment(), size, best.file(), end, best.records().mayHaveATarget());
     }
 
     /** The file was listed, so a missing object must not pass for the end of the WAL. */
