@@ -83,6 +83,9 @@ final class DistantCatalogsTest {
         Shelf shelf = bench.shelf("local", near, Requirement.REQUIRED);
         Header backup = bench.run().header();
         SealedObjects distant = shelf.repository(store, bench.cpu()).objects();
-        return await(new BackupNames(distant, shelf.system, backup, bench.cpu()).read());
+        List<CatalogChange> all = await(new BackupNames(distant, shelf.system, backup, bench.cpu()).read());
+        // The shared catalog that each test cluster has comes last.
+        assertThat(all.get(all.size() - 1).database()).isZero();
+        return all.subList(0, all.size() - 1);
     }
 }
