@@ -44,6 +44,7 @@ import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.Spill;
+import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,7 +126,7 @@ public final class BackupRun implements AutoCloseable {
         this.entries = new EntrySort(spill, settings.sortBytes());
         this.packing = new Packing(
                 label, settings, parts.clock(), UnpooledByteBufAllocator.DEFAULT, entries, pageBytes, slots);
-        this.listed = new ListedPacks(targets, system);
+        this.listed = new ListedPacks(targets, system, label);
         this.findings = new EntryFindings(parts.events());
     }
 
@@ -363,14 +364,18 @@ public final class BackupRun implements AutoCloseable {
 
     /** The manifest's name decides: another object there is the end of this backup. */
     private static Mono<Void> requirePublished(PutReceipt receipt) {
-        boolean abandoned = receipt instanceof PutReceipt.Conflict conflict
-                && conflict.theirs()
-                        .text("backup")
-                        .filter(BackupKind.ABANDONED.toString()::equals)
-                        .isPresent();
-        return abandoned
-                ? Mono.error(new Busy("this backup took longer than its intent said and was declared abandoned: "
-                        + receipt.name() + " is taken; nothing was published"))
+        return receipt instanceof PutReceipt.Conflict conflict
+                ? requireNotAbandoned(receipt.name(), conflict.theirs()).then(TargetSet.requireOurs(receipt))
                 : TargetSet.requireOurs(receipt);
+    }
+
+    /** @param theirs the metadata of the object that has the manifest's name */
+    static Mono<Void> requireNotAbandoned(ObjectName manifest, Facts theirs) {
+        return theirs.text("backup")
+                        .filter(BackupKind.ABANDONED.toString()::equals)
+                        .isPresent()
+                ? Mono.error(new Busy("this backup took longer than its intent said and was declared abandoned: "
+                        + manifest + " is taken; nothing was published"))
+                : Mono.empty();
     }
 }

@@ -2,10 +2,14 @@ package io.tidemark.pipeline.backup.run;
 
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.TargetSet;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.PackListing;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.sinks.ObjectName;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +22,15 @@ import reactor.core.publisher.Mono;
 final class ListedPacks implements AutoCloseable {
     private final TargetSet targets;
     private final SystemIdentifier system;
+    private final ObjectName manifest;
 
     /** Never fails, because nobody may be waiting for it. Its value fails instead. */
     private volatile CompletableFuture<@Nullable Mono<Void>> verdict =
             Mono.just(Mono.<Void>empty()).toFuture();
 
-    ListedPacks(TargetSet targets, SystemIdentifier system) {
+    ListedPacks(TargetSet targets, SystemIdentifier system, BackupLabel label) {
         this.targets = targets;
+        this.manifest = ObjectNames.manifest(system, label);
         this.system = system;
     }
 
@@ -45,6 +51,11 @@ final class ListedPacks implements AutoCloseable {
     private Mono<Void> requireAll(BackupTarget target, List<ManifestLine.Pack> packs) {
         return PackListing.lacking(target.objects()::list, system, packs)
                 .filter(faults -> !faults.isEmpty())
+                // The packs of a backup that was declared abandoned are deleted on purpose.
+                .delayUntil(faults -> target.objects()
+                        .facts(manifest)
+                        .onErrorComplete(Unreadable::isAboutOneObject)
+                        .flatMap(theirs -> BackupRun.requireNotAbandoned(manifest, theirs)))
                 .flatMap(
                         faults -> Mono.error(
                                 new IntegrityFailed(
