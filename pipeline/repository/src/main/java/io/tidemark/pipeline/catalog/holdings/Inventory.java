@@ -227,7 +227,7 @@ public final class Inventory {
     }
 
     /** Returns the segments that may be archived only as {@code .partial} files. */
-    SegmentRuns mayBePartial() {
+    public SegmentRuns mayBePartial() {
         return wal.get().mayBePartial;
     }
 

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog.holdings;
+package io.tidemark.pipeline.catalog.partial;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.PartialSegments;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
