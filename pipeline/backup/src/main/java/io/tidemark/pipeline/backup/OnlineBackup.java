@@ -392,7 +392,7 @@ public final class OnlineBackup {
                     server.segmentSize(),
                     reading.wal(),
                     reading.ended().stop(),
-                    0);
+                    TornPages.MAIN_DATA_BYTES);
             if (awaitOptional(wal.read(run.targets().remaining(), torn::replay, torn::isUndecided, run.keepIntent()))
                     .orElse(false)) {
                 torn.walEnded();

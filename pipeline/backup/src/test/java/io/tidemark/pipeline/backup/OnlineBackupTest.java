@@ -18,6 +18,7 @@ import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredLink;
+import io.tidemark.pipeline.catalog.manifest.PageChecksums;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.control.Await;
@@ -64,6 +65,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -434,6 +436,33 @@ final class OnlineBackupTest {
 
         assertThat(file.checksums().torn()).containsExactly(new PageSpan(1, 3));
         assertThat(file.checksums().bad()).containsExactly(new PageSpan(4, 4));
+    }
+
+    /** Replay copies the directory of a new or moved database anew, but only that directory, and only for a file copy. */
+    @ParameterizedTest
+    @CsvSource({"0, 5, 1663, true", "16, 5, 1663, false", "0, 6, 1663, false", "0, 5, 16400, false"})
+    void halfCopiedFile_isTornIfReplayCopiesItsDirectoryAnew(int kind, int database, int tablespace, boolean isTorn)
+            throws IOException {
+        String name = "base/5/16432";
+        byte[] content = Files.readAllBytes(bench.cluster.path(name));
+        bench.cluster.write(name, Arrays.copyOf(content, 2 * FakeCluster.PAGE + FakeCluster.PAGE / 2));
+        MadeWal wal = MadeWal.from(Lsn.parse("0/1100000"));
+        ByteBuffer create = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
+        wal.record(
+                4,
+                kind,
+                create.putInt(database)
+                        .putInt(tablespace)
+                        .putInt(1)
+                        .putInt(1663)
+                        .array());
+        served.stop = wal.backupEnd(ServedCluster.START);
+        bench.archiveWal(shelf, wal);
+
+        PageChecksums pages = shelf.file(run().header().label(), name).checksums();
+
+        assertThat(isTorn ? pages.torn() : pages.bad()).containsExactly(new PageSpan(2, 1));
+        assertThat(isTorn ? pages.bad() : pages.torn()).isEmpty();
     }
 
     /** A server that was set back in time writes segments whose names are taken already, so its own WAL is refused. */

@@ -10,7 +10,10 @@ import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.wal.BlockImage;
 import io.tidemark.pipeline.wal.BlockReference;
 import io.tidemark.pipeline.wal.BlockReference.Initialization;
+import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.ObjectData;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,11 +23,14 @@ import java.util.Map;
  * Decides about pages of a running server that had a wrong checksum or header. The server may have been writing such a page
  * while it was read ("torn"): then either half may be old or zero, and its LSN proves nothing. The WAL of the backup decides.
  * If the first record that changes the page contains the whole page, the page is torn and harmless, because replay overwrites
- * it. Every other page is bad.
+ * it. The same holds if replay first copies the whole directory of the page's database anew. Every other page is bad.
  *
  * <p>The WAL is complete only at the end of the backup, so all pages wait until then. For one thread at a time.
  */
 public final class TornPages {
+    /** How many bytes of a record's main data {@link #replay} needs: those of a record that copies a database. */
+    public static final int MAIN_DATA_BYTES = 16;
+
     /**
      * Pages are torn by rare coincidence. If there are more than this, something else is wrong; the others count as bad, so
      * that memory stays bounded.
@@ -94,10 +100,28 @@ public final class TornPages {
         if (record.start().lsn().isBefore(start)) {
             return;
         }
+        if (record.resourceManager().equals(RmgrId.DATABASE)
+                && MainData.of(record) instanceof ObjectData.CreateDatabase created
+                && created.isFileCopy()) {
+            copiedAnew(created);
+        }
         for (BlockReference block : record.blocks()) {
             Place place = new Place(block.relation(), block.fork(), block.block());
             if (fates.get(place) == Fate.UNDECIDED) {
                 fates.put(place, isWhole(block) ? Fate.TORN : Fate.BAD);
+                undecided--;
+            }
+        }
+    }
+
+    /** The server was copying these files while they were read, so a file may even end within a page. */
+    private void copiedAnew(ObjectData.CreateDatabase created) {
+        for (Map.Entry<Place, Fate> page : fates.entrySet()) {
+            RelFileLocator relation = page.getKey().relation();
+            if (page.getValue() == Fate.UNDECIDED
+                    && relation.database() == created.database()
+                    && relation.tablespace() == created.tablespace()) {
+                page.setValue(Fate.TORN);
                 undecided--;
             }
         }

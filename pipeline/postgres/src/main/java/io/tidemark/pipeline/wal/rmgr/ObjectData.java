@@ -10,8 +10,12 @@ import java.util.List;
  */
 public sealed interface ObjectData extends MainData {
 
-    /** The files of a database were copied from another database. */
-    record CreateDatabase(long database) implements ObjectData {}
+    /**
+     * The directory of a database was made, by CREATE DATABASE or by a move to another tablespace.
+     *
+     * @param isFileCopy whether replay removes that directory and copies all its files anew, instead of reading them from the WAL
+     */
+    record CreateDatabase(long database, long tablespace, boolean isFileCopy) implements ObjectData {}
 
     /** Removes the files of a database. The transaction that drops it commits after this. */
     record DropDatabase(long database) implements ObjectData {}

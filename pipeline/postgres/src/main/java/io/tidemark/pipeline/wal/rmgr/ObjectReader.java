@@ -16,6 +16,7 @@ import java.util.List;
  * </pre>
  */
 final class ObjectReader {
+    private static final int FILE_COPY = 0x00;
     private static final int DROP_DATABASE = 0x20;
     private static final int DROP_TABLESPACE = 0x10;
     private static final int LOCKS = 0x00;
@@ -31,10 +32,12 @@ final class ObjectReader {
     static MainData read(WalRecord record, Fields in) {
         if (record.resourceManager().equals(RmgrId.DATABASE)) {
             long database = in.unsigned("database");
-            in.skip("tablespaces", in.remaining());
-            return record.operation() == DROP_DATABASE
+            MainData data = record.operation() == DROP_DATABASE
                     ? new ObjectData.DropDatabase(database)
-                    : new ObjectData.CreateDatabase(database);
+                    : new ObjectData.CreateDatabase(
+                            database, in.unsigned("tablespace"), record.operation() == FILE_COPY);
+            in.skip("tablespaces", in.remaining());
+            return data;
         }
         if (record.resourceManager().equals(RmgrId.TABLESPACE)) {
             long tablespace = in.unsigned("tablespace");

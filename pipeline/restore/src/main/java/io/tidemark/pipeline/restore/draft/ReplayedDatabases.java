@@ -22,9 +22,6 @@ import reactor.core.publisher.Flux;
 /** Finds the databases that recovery creates, renames and drops on its way to the target. One use. */
 public final class ReplayedDatabases {
 
-    /** The kind of record with which CREATE DATABASE copies the files of its template, instead of writing them to the WAL. */
-    private static final int FILE_COPY = 0x00;
-
     private static final int TEMPLATE_AT = 8;
 
     private final ReplayedLog log;
@@ -104,8 +101,8 @@ public final class ReplayedDatabases {
 
     /** Source: PostgreSQL 15 to 19, commands/dbcommands_xlog.h, xl_dbase_create_file_copy_rec. */
     private void takeTemplate(WalRecord record) {
-        if (record.operation() == FILE_COPY
-                && MainData.of(record) instanceof ObjectData.CreateDatabase created
+        if (MainData.of(record) instanceof ObjectData.CreateDatabase created
+                && created.isFileCopy()
                 && record.mainDataLength() >= TEMPLATE_AT + Integer.BYTES) {
             long template = Integer.toUnsignedLong(
                     record.mainData().slice().order(ByteOrder.LITTLE_ENDIAN).getInt(TEMPLATE_AT));
