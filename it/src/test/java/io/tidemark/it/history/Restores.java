@@ -185,6 +185,11 @@ final class Restores {
         goOn(target, wal);
     }
 
+    /** The test cannot take away a {@code pg_wal} that has a disk of its own. */
+    static boolean mayLoseHost(History history) {
+        return !history.production().hasMountedWal() && history.layout().wal() != Layout.Wal.LINKED;
+    }
+
     /** All disks of production are lost. */
     void afterLostHost(Target target) throws IOException, SQLException {
         if (production.server().isRunning()) {

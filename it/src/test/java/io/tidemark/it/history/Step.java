@@ -31,7 +31,7 @@ enum Step {
     CRASH(1, history -> true, Accidents::crash),
     PROMOTE(3, Accidents::mayPromote, Accidents::promote),
     FAIL_OVER(1, History::isHealthy, Standbys::failOver),
-    LOSE_NEW_PRIMARY(2, History::isHealthy, Standbys::loseNewPrimary),
+    LOSE_NEW_PRIMARY(2, history -> history.isHealthy() && Restores.mayLoseHost(history), Standbys::loseNewPrimary),
     BACKUP_OF_STANDBY(2, History::isHealthy, Standbys::backUpAndRemove),
     STREAM(2, history -> true, Streams::stream),
     TRIAL(1, History::isHealthy, Accidents::trial),

@@ -38,7 +38,7 @@ final class Streams {
         int how = history.random().nextInt(4);
         if (how == 0) {
             new Restores(history).copy(head);
-        } else if (how == 1 && !production.hasMountedWal() && history.layout().wal() != Layout.Wal.LINKED) {
+        } else if (how == 1 && Restores.mayLoseHost(history)) {
             new Restores(history).afterLostHost(head);
         } else if (how == 2) {
             // The old cluster has more WAL than the pieces.
