@@ -15,6 +15,7 @@ import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.inspect.find.LiveServer;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeptKeyset;
 import io.tidemark.pipeline.keys.KeyServers;
@@ -411,6 +412,14 @@ public final class Site {
     /** Does the same for a connection string; null for libpq's defaults. */
     public ConnectionSettings connection(@Nullable String text) {
         return ConnectionSettings.parse(text == null ? "" : text, engine.environment());
+    }
+
+    /** Returns the cluster's server, for questions about the end of its WAL. */
+    public LiveServer server(ClusterSettings cluster) {
+        return new LiveServer(
+                postgres(),
+                () -> connection(cluster),
+                cluster.connection() == null ? LiveServer.Whose.DEFAULT : LiveServer.Whose.CONFIGURED);
     }
 
     /** Closes the clients that were opened for this configuration. The caller makes sure that nothing uses them any more. */

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.inspect.before.ArchiveWait;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -65,6 +66,12 @@ final class TargetOptions {
     @Nullable
     String since;
 
+    @Option(
+            names = ArchiveWait.OPTION,
+            description =
+                    "With --before: search what is archived now. Otherwise the server first switches its WAL segment, and the search waits for that.")
+    boolean archivedOnly;
+
     @Option(names = "--exclusive", description = "Stop just before the target (--time, --lsn, --xid).")
     boolean exclusive;
 
@@ -115,6 +122,9 @@ final class TargetOptions {
         if (before == null && since != null) {
             throw new UsageError("--since has no meaning without --before", "--time restores to a time");
         }
+        if (before == null && archivedOnly) {
+            throw new UsageError(ArchiveWait.OPTION + " has no meaning without --before", "leave it out");
+        }
         if (before != null && exclusive) {
             throw new UsageError("--exclusive has no meaning with --before, which stops just before in any case");
         }
@@ -145,7 +155,8 @@ final class TargetOptions {
         if (before == null) {
             return null;
         }
-        UndoneStatement statement = UndoneStatement.parse(before);
+        UndoneStatement statement = UndoneStatement.parse(before)
+                .with(archivedOnly ? UndoneStatement.Reach.ARCHIVE : UndoneStatement.Reach.SERVER);
         return since == null ? statement : statement.notBefore(times.read(since));
     }
 

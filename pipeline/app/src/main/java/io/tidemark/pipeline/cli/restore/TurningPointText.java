@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.inspect.before.Candidates;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
+import io.tidemark.pipeline.inspect.find.SearchEnd;
 import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -24,12 +25,13 @@ final class TurningPointText {
         this.point = point;
     }
 
-    /** Returns the lines that name the transaction. */
+    /** Returns the lines that name the transaction, and the end of the search. */
     List<String> found(ZoneId here) {
         return List.of(
                 "before      " + words(point.removed(), here),
                 "            LSN " + point.removed().lsn() + ", transaction "
-                        + point.removed().xid());
+                        + point.removed().xid(),
+                "searched    " + point.searched().words());
     }
 
     /** Returns the lines that are printed before those of the plan. */
@@ -77,7 +79,8 @@ final class TurningPointText {
             String repository,
             long laterTransactions,
             @Nullable Instant laterUntil,
-            List<Removal> earlier) {}
+            List<Removal> earlier,
+            SearchEnd searched) {}
 
     record Removal(
             Lsn lsn,
@@ -104,7 +107,8 @@ final class TurningPointText {
                 point.repository(),
                 point.later(),
                 point.laterUntil(),
-                earlier);
+                earlier,
+                point.searched());
     }
 
     private static Removal removal(RemovedObjects removed, Lsn position) {

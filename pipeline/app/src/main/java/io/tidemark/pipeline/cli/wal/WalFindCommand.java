@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "find",
         description =
-                "Finds in the archived WAL when something happened, and shows how to restore to that moment. Needs no server. Without "
+                "Finds in the archived WAL when something happened, and shows how to restore to that moment. Needs no server, and changes nothing on it. Without "
                         + "options, it shows the last commits, restore points and drops.",
         footer = {
             "tidemark wal find",

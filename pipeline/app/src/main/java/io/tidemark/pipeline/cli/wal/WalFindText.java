@@ -13,18 +13,14 @@ import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
+import io.tidemark.pipeline.inspect.find.SearchEnd;
 import io.tidemark.pipeline.inspect.find.TableChange;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.wal.RowChange;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the result of {@code wal find}: the events, which WAL was searched, and restore commands. */
@@ -71,6 +67,10 @@ final class WalFindText {
         }
         out.println();
         out.println(reach());
+        SearchEnd end = answer.end();
+        if (end != null) {
+            out.println(Printable.of("The archive goes " + end.words() + "."));
+        }
         answer.found().notes().forEach(note -> out.println(Printable.of(note)));
         if (answer.found().isNothing()) {
             out.println("WAL that is missing was not searched: `tidemark wal gaps` lists it.");
@@ -99,25 +99,18 @@ final class WalFindText {
     private static List<String> changed(CommittedRows commit) {
         List<String> lines = new ArrayList<>(rows(commit.tables()));
         if (commit.tables().size() > 1) {
-            lines.add(0, commit.tables().size() + " tables: " + counts(commit::of));
+            lines.add(0, commit.tables().size() + " tables: " + TableRows.counts(commit::of));
         }
         return lines;
     }
 
     private static List<String> rows(List<TableRows> tables) {
         List<String> lines = new ArrayList<>();
-        tables.stream().limit(TABLES_SHOWN).forEach(one -> lines.add(one.table() + ": " + counts(one::of)));
+        tables.stream().limit(TABLES_SHOWN).forEach(one -> lines.add(one.table() + ": " + TableRows.counts(one::of)));
         if (tables.size() > TABLES_SHOWN) {
             lines.add("and " + (tables.size() - TABLES_SHOWN) + " more: --json shows all");
         }
         return lines;
-    }
-
-    private static String counts(ToLongFunction<RowChange.Kind> rows) {
-        return Stream.of(RowChange.Kind.values())
-                .filter(kind -> rows.applyAsLong(kind) > 0)
-                .map(kind -> rows.applyAsLong(kind) + " " + kind.name().toLowerCase(Locale.ROOT))
-                .collect(Collectors.joining(", "));
     }
 
     private String reach() {
@@ -147,7 +140,8 @@ final class WalFindText {
             @Json.Inline LogSearch.Reach reach,
             List<Object> events,
             List<String> restore,
-            @Message List<String> notes) {}
+            @Message List<String> notes,
+            @Json.IfPresent @Nullable SearchEnd searched) {}
 
     Record json() {
         List<Object> events = new ArrayList<>();
@@ -159,6 +153,7 @@ final class WalFindText {
                 answer.reach(),
                 events,
                 advice.stream().map(RestoreAdvice::command).toList(),
-                answer.found().notes());
+                answer.found().notes(),
+                answer.end());
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.pipeline.engine.operation;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
-import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.heads.LeavingNotice;
@@ -12,20 +11,16 @@ import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.catalog.production.SystemLives;
-import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.Candidates;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
-import io.tidemark.pipeline.inspect.before.TurningPointSearch;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
@@ -36,7 +31,6 @@ import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
-import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
@@ -44,11 +38,9 @@ import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -244,61 +236,10 @@ public final class RestoreOperation implements AutoCloseable {
         opened.forEach(Repository::close);
     }
 
-    /**
-     * Finds the last moment before a statement, in the first repository that contains the statement. An optional repository may
-     * lack the newest one, so it is asked only if the required ones were searched and do not have any.
-     *
-     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
-     * @return if none contains it, fails with the failure of the first repository that was searched; if none could be searched,
-     *     with that of the first one
-     */
+    /** Finds the last moment before a statement; see {@link StatementSearch#find}. */
     public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement, Candidates.Choice choice) {
-        AtomicBoolean asked = new AtomicBoolean();
-        Candidates.Choice once = candidates -> {
-            asked.set(true);
-            return choice.of(candidates);
-        };
-        List<RepositorySettings> sorted = repositories.stream()
-                .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
-                .toList();
-        boolean hasRequired = sorted.get(0).requirement() == Requirement.REQUIRED;
-        List<SystemIdentifier> systems = searchedSystems(request);
-        TurningPointSearch.Along along = new TurningPointSearch.Along(
-                request.goal().timeline(),
-                request.goal().timeline() != null || request.goal().follow() == RecoveryGoal.Follow.LATEST);
-        RuntimeException first = null;
-        RefusedForSafety notThere = null;
-        for (RepositorySettings settings : sorted) {
-            if (hasRequired && settings.requirement() != Requirement.REQUIRED && notThere == null) {
-                throw mayLag(settings, requireNonNull(first));
-            }
-            Mono<Repository> opening = opening(settings);
-            try (Repository repository = await(opening)) {
-                return TurningPointSearch.find(repository, systems, along, statement, once, site.cpu());
-            } catch (BranchUndecided undecided) {
-                throw undecided.refusal();
-            } catch (RuntimeException failure) {
-                if (asked.get()) {
-                    // A repository that lags may have only one of the candidates, and must not decide instead.
-                    throw failure;
-                }
-                first = first == null ? failure : first;
-                if (notThere == null && failure instanceof RefusedForSafety refused) {
-                    notThere = refused;
-                }
-            }
-        }
-        throw notThere != null ? notThere : requireNonNull(first);
-    }
-
-    private static RefusedForSafety mayLag(RepositorySettings optional, Throwable why) {
-        return new RefusedForSafety(
-                "repository \"" + optional.name()
-                        + "\" is optional and may lack the newest statement of this kind, and no required"
-                        + " repository can be searched: " + why.getMessage(),
-                "bring that repository back, or search what this one has: --repository "
-                        + ShellWord.of(optional.name()),
-                why);
+        return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request))
+                .find(statement, choice);
     }
 
     /** @param root in hex, if one was accepted that is not in the configuration; otherwise null */

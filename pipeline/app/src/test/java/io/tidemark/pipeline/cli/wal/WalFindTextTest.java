@@ -53,7 +53,7 @@ final class WalFindTextTest {
         LogSearch.Reach reach =
                 new LogSearch.Reach(new SystemIdentifier(7), NOON, NOON.plusSeconds(90), new TreeMap<>());
         return new WalFindText(
-                new WalQueryOperation.Searched("paris", reach, LogQuery.Found.of(List.of(events))),
+                new WalQueryOperation.Searched("paris", reach, LogQuery.Found.of(List.of(events)), null),
                 query,
                 OPTIONS,
                 BERLIN);
@@ -178,7 +178,7 @@ final class WalFindTextTest {
                 /* rowsComplete= */ true);
         LogSearch.Reach reach = new LogSearch.Reach(new SystemIdentifier(7), NOON, NOON, new TreeMap<>());
         return new WalFindText(
-                new WalQueryOperation.Searched("paris", reach, LogQuery.Found.ofTransactions(List.of(one))),
+                new WalQueryOperation.Searched("paris", reach, LogQuery.Found.ofTransactions(List.of(one)), null),
                 new LogQuery.OfTransaction(745),
                 OPTIONS,
                 BERLIN);

@@ -10,6 +10,8 @@ import io.tidemark.pipeline.catalog.names.TableNames;
 import io.tidemark.pipeline.catalog.rows.CommittedRows;
 import io.tidemark.pipeline.catalog.rows.LargestChanges;
 import io.tidemark.pipeline.catalog.rows.RowSearch;
+import io.tidemark.pipeline.catalog.rows.TableRows;
+import io.tidemark.pipeline.catalog.rows.UnsureChanges;
 import io.tidemark.pipeline.catalog.rows.WantedRows;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.text.TargetTime;
@@ -37,10 +39,12 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
         TimeWindow window = new TimeWindow(statement.since(), Instant.MAX);
         Lsn begin = window.begin(log, path);
         LargestChanges found = new LargestChanges(kind, MOST_LISTED);
+        UnsureChanges unsure = new UnsureChanges();
         RowSearch.Searched searched = rows.ofTable(
                 new WantedRows(statement.wanted(), statement.children(), Set.of(kind)), begin, LogSpan.END, commit -> {
                     if (window.contains(commit.time())) {
                         found.accept(commit);
+                        unsure.accept(commit);
                     }
                 });
         Optional<TidemarkException> skipped = log.firstUnreadable(
@@ -49,13 +53,16 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                 statement.remedy() == UndoneStatement.Remedy.UNDO_SCRIPT
                         ? "--xid names a transaction in the WAL before it"
                         : "--time or --lsn restores to a point in the WAL before it");
-        if (found.count() == 0) {
+        if (found.count() == 0 && unsure.kept().isEmpty()) {
             throw skipped.orElseGet(() -> notFound(statement, searched));
         }
-        List<String> doubts = new ArrayList<>(searched.doubts());
+        List<String> doubts = new ArrayList<>(unsure.doubts());
+        doubts.addAll(searched.doubts());
         skipped.ifPresent(why ->
                 doubts.add(String.valueOf(why.getMessage()).lines().findFirst().orElse("")));
-        List<RemovedObjects> listed = Stream.concat(found.largest(), Stream.ofNullable(found.last()))
+        List<RemovedObjects> listed = Stream.of(
+                        found.largest(), Stream.ofNullable(found.last()), unsure.kept().stream())
+                .flatMap(some -> some)
                 .distinct()
                 .sorted(Comparator.comparing(CommittedRows::lsn).reversed())
                 .map(commit -> removed(commit, statement.how(), kind))
@@ -79,8 +86,10 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
     }
 
     private static RemovedObjects removed(CommittedRows commit, RemovedObject.How how, RowChange.Kind kind) {
-        TableNames.Table first = commit.tables().get(0).table();
-        List<RemovedObject> tables = commit.tables().stream()
+        List<TableRows> all = Stream.concat(commit.tables().stream(), commit.unsure().stream())
+                .toList();
+        TableNames.Table first = all.get(0).table();
+        List<RemovedObject> tables = all.stream()
                 .map(one -> new RemovedObject(
                         how,
                         one.table().id().number(),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * can tell the accident from the application's own work.
  *
  * @param listed the largest ones and the newest one, the newest first; never empty
- * @param count how many there are in all
+ * @param count how many there are in all, without those whose table is in doubt
  * @param doubts why the WAL may not show all of them, each as the end of a sentence
  * @param timeline that a restore must name to reach them; null if there is no choice
  */
@@ -69,13 +69,19 @@ public record Candidates(
                 + (timeline == null ? "" : " --timeline " + timeline.number());
     }
 
+    private String matching() {
+        if (count == 0) {
+            return "no transaction is known to match";
+        }
+        return count == 1 ? "one transaction matches" : count + " transactions match";
+    }
+
     /** Returns the refusal for the case that nobody chooses. */
     public RefusedForSafety undecided() {
         RemovedObjects largest =
                 listed.stream().max(Comparator.comparingLong(Candidates::rows)).orElseThrow();
         return new RefusedForSafety(
-                "nothing was restored: " + (count == 1 ? "one transaction matches" : count + " transactions match")
-                        + " the "
+                "nothing was restored: " + matching() + " the "
                         + statement
                         + (doubts.isEmpty()
                                 ? ", and the WAL does not say which one is meant"

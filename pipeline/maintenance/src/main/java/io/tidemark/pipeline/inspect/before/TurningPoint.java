@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.inspect.find.SearchEnd;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param later number of other transactions that were committed after the position, in the archived WAL
  * @param laterUntil when the last of them was committed; null if there are none
  * @param others earlier transactions that removed an object of the same name, the newest first
+ * @param searched where the search has ended
  */
 public record TurningPoint(
         String repository,
@@ -26,7 +28,8 @@ public record TurningPoint(
         TimelineId along,
         long later,
         @Nullable Instant laterUntil,
-        List<Other> others) {
+        List<Other> others,
+        SearchEnd searched) {
     /** Another transaction that matches the statement. */
     public record Other(RemovedObjects removed, Lsn position) {}
 

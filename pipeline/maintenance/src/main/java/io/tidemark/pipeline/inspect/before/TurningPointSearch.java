@@ -22,11 +22,14 @@ import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
+import io.tidemark.pipeline.inspect.find.SearchEnd;
+import io.tidemark.pipeline.inspect.find.ServerAnswer;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -52,9 +55,16 @@ public final class TurningPointSearch {
     private final ArchivedPath path;
     private final DropSearch removals;
     private final RowSearch rows;
+    private final SearchEnd end;
 
     private TurningPointSearch(
-            String repository, ArchivedLog log, ArchivedPath path, Inventory inventory, Scheduler cpu) {
+            String repository,
+            ArchivedLog log,
+            ArchivedPath path,
+            Inventory inventory,
+            ServerAnswer server,
+            Scheduler cpu) {
+        this.end = SearchEnd.of(log, path, server);
         this.repository = repository;
         this.log = log;
         this.path = path;
@@ -95,8 +105,9 @@ public final class TurningPointSearch {
      *
      * @param timeline null for the newest one
      * @param chosen whether the user has asked for it, so that it does not matter if another one was in use beside it
+     * @param server has said where its own WAL ends
      */
-    public record Along(@Nullable TimelineId timeline, boolean chosen) {}
+    public record Along(@Nullable TimelineId timeline, boolean chosen, ServerAnswer server) {}
 
     private static TurningPoint findIn(
             Repository repository,
@@ -117,7 +128,7 @@ public final class TurningPointSearch {
                 throw ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of());
             }
         }
-        return of(repository.name(), log, spans, asked.timeline(), cpu)
+        return of(repository.name(), log, spans, asked.timeline(), asked.server(), cpu)
                 .orElseThrow(noWal)
                 .find(statement, choice);
     }
@@ -128,7 +139,12 @@ public final class TurningPointSearch {
      * @param timeline null for the newest one that is not abandoned
      */
     static Optional<TurningPointSearch> of(
-            String repository, ArchivedLog log, List<LogSpan> spans, @Nullable TimelineId timeline, Scheduler cpu) {
+            String repository,
+            ArchivedLog log,
+            List<LogSpan> spans,
+            @Nullable TimelineId timeline,
+            ServerAnswer server,
+            Scheduler cpu) {
         Inventory inventory = new Inventory(log.objects(), log.system());
         return ArchivedPath.all(
                         log,
@@ -140,10 +156,24 @@ public final class TurningPointSearch {
                 .stream()
                 .filter(path -> timeline == null || path.timeline().equals(timeline))
                 .findFirst()
-                .map(path -> new TurningPointSearch(repository, log, path, inventory, cpu));
+                .map(path -> new TurningPointSearch(repository, log, path, inventory, server, cpu));
     }
 
     TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
+        try {
+            return search(statement, choice);
+        } catch (RefusedForSafety refused) {
+            if (end.caveat() == null) {
+                throw refused;
+            }
+            throw new RefusedForSafety(
+                    String.valueOf(refused.getMessage()),
+                    List.of("searched " + end.words()),
+                    refused.hint().orElse(""));
+        }
+    }
+
+    private TurningPoint search(UndoneStatement statement, Candidates.Choice choice) {
         Optional<RowChange.Kind> kind = statement.rows();
         if (kind.isEmpty()) {
             return newestRemoval(statement);
@@ -156,8 +186,9 @@ public final class TurningPointSearch {
     private TurningPoint newestRemoval(UndoneStatement statement) {
         List<LogSpan> way = path.spans();
         String column = statement.column();
+        List<RemovedObjects> unnamed = new ArrayList<>();
         Stream<RemovedObjects> matching = column == null
-                ? removals.newestFirst(way, statement.wanted()).filter(statement::isOf)
+                ? removals.newestFirst(way, statement.wanted(), unnamed::add).filter(statement::isOf)
                 : removals.newestOfColumn(way, statement.wanted(), column).stream();
         List<TurningPoint.Other> found = matching.limit(1 + MOST_OTHERS)
                 .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
@@ -186,7 +217,26 @@ public final class TurningPointSearch {
                                             .limit(1000)
                                             .toList()));
         }
+        requireNoLaterOne(statement, newest, unnamed.stream().filter(statement::isOf));
         return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
+    }
+
+    /** Fails if the WAL after the newest match has a gap, or removes something whose name is not known. */
+    private void requireNoLaterOne(UndoneStatement statement, Lsn newest, Stream<RemovedObjects> unnamed) {
+        Stream.concat(
+                        unnamed.filter(one -> one.lsn().isAfter(newest))
+                                .map(one -> "transaction " + one.xid() + " has "
+                                        + one.objects().get(0).how() + " "
+                                        + one.objects().get(0) + ", at "
+                                        + removals.lastPositionWith(path.spans(), one)),
+                        rows.gapsFrom(newest).stream())
+                .findFirst()
+                .ifPresent(doubt -> {
+                    throw new RefusedForSafety(
+                            "a " + statement + " was found, but there may be a later one: " + doubt,
+                            "--lsn " + newest
+                                    + " --exclusive instead of --before restores to just before the one that was found");
+                });
     }
 
     /** Counts the transactions that were committed after a position, without the one that removed the object. */
@@ -215,7 +265,7 @@ public final class TurningPointSearch {
             }
         });
         return new TurningPoint(
-                repository, log.system(), removed, position, path.timeline(), later.get(), until.get(), others);
+                repository, log.system(), removed, position, path.timeline(), later.get(), until.get(), others, end);
     }
 
     private static String hint(UndoneStatement statement, List<RemovedObjects> all) {

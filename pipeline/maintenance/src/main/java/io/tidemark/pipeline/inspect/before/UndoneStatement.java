@@ -32,7 +32,15 @@ public record UndoneStatement(
         Instant since,
         @Nullable String column,
         boolean hasCondition,
-        Remedy remedy) {
+        Remedy remedy,
+        Reach reach) {
+
+    /** How far the search must go. */
+    public enum Reach {
+        /** To the last WAL of the server, if that answers. */
+        SERVER,
+        ARCHIVE
+    }
 
     /** What the user does about the statement. The options that name a transaction depend on it. */
     public enum Remedy {
@@ -63,7 +71,15 @@ public record UndoneStatement(
             Pattern.CASE_INSENSITIVE);
 
     private UndoneStatement(How how, WantedName wanted) {
-        this(how, wanted, WantedRows.Children.INCLUDED, Instant.MIN, null, /* hasCondition= */ false, Remedy.RESTORE);
+        this(
+                how,
+                wanted,
+                WantedRows.Children.INCLUDED,
+                Instant.MIN,
+                null,
+                /* hasCondition= */ false,
+                Remedy.RESTORE,
+                Reach.SERVER);
     }
 
     /** The part of the statement before the name. */
@@ -121,7 +137,8 @@ public record UndoneStatement(
                     Instant.MIN,
                     null,
                     WHERE.matcher(text).find(found.end()),
-                    Remedy.RESTORE);
+                    Remedy.RESTORE,
+                    Reach.SERVER);
         } catch (IllegalArgumentException refused) {
             throw new UsageError("--before '" + text + "': " + refused.getMessage(), EXPECTED, refused);
         }
@@ -136,7 +153,8 @@ public record UndoneStatement(
                     Instant.MIN,
                     WantedName.ofRelation(found.group("column"), null).name(),
                     /* hasCondition= */ false,
-                    Remedy.RESTORE);
+                    Remedy.RESTORE,
+                    Reach.SERVER);
         } catch (IllegalArgumentException refused) {
             throw new UsageError("--before '" + text + "': " + refused.getMessage(), EXPECTED, refused);
         }
@@ -149,11 +167,15 @@ public record UndoneStatement(
                     "--since can be used only with --before 'delete from ...' or 'update ...'",
                     "leave it out: the newest drop or truncation is taken");
         }
-        return new UndoneStatement(how, wanted, children, time, column, hasCondition, remedy);
+        return new UndoneStatement(how, wanted, children, time, column, hasCondition, remedy, reach);
     }
 
     public UndoneStatement with(Remedy other) {
-        return new UndoneStatement(how, wanted, children, since, column, hasCondition, other);
+        return new UndoneStatement(how, wanted, children, since, column, hasCondition, other, reach);
+    }
+
+    public UndoneStatement with(Reach other) {
+        return new UndoneStatement(how, wanted, children, since, column, hasCondition, remedy, other);
     }
 
     /** Returns what the statement does to single rows; empty for a DROP or a TRUNCATE. */

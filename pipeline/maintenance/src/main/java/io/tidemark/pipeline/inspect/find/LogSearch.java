@@ -150,6 +150,11 @@ public final class LogSearch {
                 new TreeMap<>(log.unreadable()));
     }
 
+    /** Returns where the WAL of the newest timeline ends; empty if there is none. */
+    public Optional<SearchEnd> end(ServerAnswer server) {
+        return paths.stream().findFirst().map(path -> SearchEnd.of(log, path, server));
+    }
+
     private static boolean hasEnds(LogFacts facts) {
         return facts.ends() != null;
     }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.catalog.rows.CommittedRows;
 import io.tidemark.pipeline.catalog.rows.LargestChanges;
 import io.tidemark.pipeline.catalog.rows.RowSearch;
+import io.tidemark.pipeline.catalog.rows.UnsureChanges;
 import io.tidemark.pipeline.catalog.rows.WantedRows;
 import io.tidemark.pipeline.wal.RowChange;
 import java.util.ArrayList;
@@ -26,7 +27,8 @@ final class TableSearch {
     private final TimeWindow window;
     private final int most;
     private final List<LargestChanges> largest;
-    private final Set<String> notes = new LinkedHashSet<>();
+    private final UnsureChanges unsure = new UnsureChanges();
+    private final Set<String> doubts = new LinkedHashSet<>();
     private final List<ArchivedPath> searched = new ArrayList<>();
     private boolean isKnown;
     private long count;
@@ -46,13 +48,14 @@ final class TableSearch {
         RowSearch.Searched result = rows.ofTable(wanted, window.begin(log, path), window.end(log, path), commit -> {
             if (window.contains(commit.time())
                     && searched.stream().noneMatch(earlier -> earlier.contains(path.at(commit.lsn())))) {
-                count++;
+                count += commit.tables().isEmpty() ? 0 : 1;
                 largest.forEach(kept -> kept.accept(commit));
+                unsure.accept(commit);
             }
         });
         searched.add(path);
         isKnown |= result.isKnown();
-        result.doubts().forEach(doubt -> notes.add("There may be more: " + doubt + "."));
+        doubts.addAll(result.doubts());
     }
 
     /** @param along returns the timeline that a restore must follow to a record, or null if there is no choice */
@@ -63,7 +66,9 @@ final class TableSearch {
                 .sorted(Comparator.comparing(CommittedRows::time).thenComparing(CommittedRows::lsn))
                 .map(commit -> new TableChange(commit, at(commit), along.apply(at(commit))))
                 .toList();
-        List<String> all = new ArrayList<>(notes);
+        List<String> all = new ArrayList<>();
+        Stream.concat(unsure.doubts().stream(), doubts.stream())
+                .forEach(doubt -> all.add("There may be more: " + doubt + "."));
         if (!isKnown) {
             all.add("Neither a backup nor the WAL names a table " + wanted.table()
                     + " in that time. Write TABLE, SCHEMA.TABLE or DATABASE.SCHEMA.TABLE.");

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.inspect.find.ServerAnswer;
 import io.tidemark.pipeline.wal.MadeNames;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.RowChange;
@@ -146,7 +147,13 @@ final class TurningPointSearchTest {
         if (archive.store().names().isEmpty()) {
             archive.put(wal, TimelineId.FIRST);
         }
-        return TurningPointSearch.of("paris", archive.log(), await(archive.log().spans()), null, archive.cpu())
+        return TurningPointSearch.of(
+                        "paris",
+                        archive.log(),
+                        await(archive.log().spans()),
+                        null,
+                        ServerAnswer.NOT_ASKED,
+                        archive.cpu())
                 .map(search -> search.find(statement, choice))
                 .orElseThrow();
     }

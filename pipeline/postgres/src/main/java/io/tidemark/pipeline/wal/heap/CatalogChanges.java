@@ -7,10 +7,12 @@ import io.tidemark.pipeline.wal.WalRecord;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,11 @@ public final class CatalogChanges {
     private static final int UPDATE = 0x20;
     private static final int OPERATIONS = 0x70;
 
-    private static final int UPDATE_BYTES = 14;
+    
+/** XLOG_BTREE_INSERT_POST: a new entry goes into one that several rows share. Its place in their list comes first. */
+private static final int INSERT_INTO_LIST = 0x50;
+
+private static final int UPDATE_BYTES = 14;
     private static final int ONLY_DIFFERENCE = 0x20 | 0x40;
 
     /** Length of a row's header in the log: two masks and the length that the header has in a page. */
@@ -37,7 +43,15 @@ public final class CatalogChanges {
     /** The largest number of transactions that change these catalogs at the same time. */
     private static final int MOST_MOVED = 64;
 
+    /** After so many transactions, those that have begun in earlier records are long over. */
+    private static final int MOST_WRITING = 4096;
+
     private final Map<Long, MovedRow> moved = new LinkedHashMap<>();
+
+    /** The transactions that have changed a row of these catalogs. */
+    private final Set<Long> writing = new HashSet<>();
+
+    private boolean lacksRow;
 
     /** The bytes that a record has for a block. */
     private record Part(BlockReference block, @Nullable ByteBuffer page, ByteBuffer data) {}
@@ -51,7 +65,27 @@ public final class CatalogChanges {
         if (parts.isEmpty()) {
             return Optional.empty();
         }
-        return record.resourceManager().equals(RmgrId.HEAP) ? row(record, parts.get(0)) : entry(record, parts);
+        if (record.resourceManager().equals(RmgrId.HEAP)) {
+            if (writing.size() < MOST_WRITING) {
+                writing.add(record.xid());
+            }
+            return row(record, parts.get(0));
+        }
+        lacksRow |= record.xid() != 0
+                && writing.size() < MOST_WRITING
+                && !writing.contains(record.xid())
+                && NamingCatalog.isIndex(parts.get(0).block().relation().relation());
+        return entry(record, parts);
+    }
+
+    /** Returns whether a row still waits for its index entries. */
+    public boolean lacksEntries() {
+        return !moved.isEmpty();
+    }
+
+    /** Returns whether an index entry has come without its row. The row is then in earlier records, and neither part gives a name alone. */
+    public boolean lacksRow() {
+        return lacksRow;
     }
 
     /** Returns the columns of the one row that a record inserts; empty for other records, and for one without block bytes. */
@@ -113,7 +147,9 @@ public final class CatalogChanges {
         }
         for (Part part : parts) {
             ByteBuffer page = part.page();
-            if (row.isIn(part.block().relation(), part.data())
+            ByteBuffer data = part.data();
+if (record.operation() == INSERT_INTO_LIST && data.remaining() > Short.BYTES) { data = data.slice(Short.BYTES, data.remaining() - Short.BYTES).order(data.order()); }
+if (row.isIn(part.block().relation(), data)
                     || page != null && row.isIn(part.block().relation(), new HeapPage(page))) {
                 break;
             }

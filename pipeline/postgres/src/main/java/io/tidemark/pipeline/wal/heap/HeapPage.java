@@ -22,14 +22,14 @@ public final class HeapPage {
     public List<HeapRow> rows() {
         List<HeapRow> rows = new ArrayList<>();
         for (int number = 1; number <= lines(); number++) {
-            item(number).flatMap(HeapRow::of).ifPresent(rows::add);
+            row(number).ifPresent(rows::add);
         }
         return rows;
     }
 
     /** @param number from 1 */
     Optional<HeapRow> row(int number) {
-        return item(number).flatMap(HeapRow::of);
+        return item(number).flatMap(tuple -> HeapRow.of(number, tuple));
     }
 
     int lines() {

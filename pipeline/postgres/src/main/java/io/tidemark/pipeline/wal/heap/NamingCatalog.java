@@ -98,6 +98,10 @@ public enum NamingCatalog {
         return oid != 0 && (oid == table || oid == indexOfOids || oid == indexOfNames || oid == indexOfFiles);
     }
 
+    static boolean isIndex(long file) {
+        return Arrays.stream(values()).anyMatch(one -> one.has(file) && one.table != file);
+    }
+
     static Optional<NamingCatalog> ofTable(long file) {
         return Arrays.stream(values()).filter(one -> one.table == file).findFirst();
     }

@@ -30,14 +30,17 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
         deleted = List.copyOf(deleted);
     }
 
-    /** Returns whether a record of this kind may change one of these files. */
-    public boolean mayChange(RowChange.Kind kind, Set<Long> files) {
-        List<Long> changed = switch (kind) {
+    public List<Long> of(RowChange.Kind kind) {
+        return switch (kind) {
             case INSERTED -> inserted;
             case UPDATED -> updated;
             case DELETED -> deleted;
         };
-        return !files.isEmpty() && changed.stream().anyMatch(file -> file == ANY || files.contains(file));
+    }
+
+    /** Returns whether a record of this kind may change one of these files. */
+    public boolean mayChange(RowChange.Kind kind, Set<Long> files) {
+        return !files.isEmpty() && of(kind).stream().anyMatch(file -> file == ANY || files.contains(file));
     }
 
     /** Returns whether each list names its files. */

@@ -51,8 +51,8 @@ public record LogFacts(
     public static final String POINT_OF_CHECK = "tidemark-check-";
 
     /**
-     * The version of the inspection, increased with each change of its results. Results of older versions are not used; the
-     * segment is then inspected again.
+     * The version of the inspection, increased if searches can no longer rely on earlier results. Results of older versions are
+     * not used; the segment is then inspected again.
      */
     public static final int INSPECTOR = 3;
 

@@ -46,6 +46,7 @@ public final class LogInspector implements SelectiveReading {
     private final List<LogFacts.DatabaseRemoval> databaseRemovals = new ArrayList<>();
     private final List<LogFacts.TablespaceChange> tablespaceChanges = new ArrayList<>();
     private final List<LogFacts.Named> names = new ArrayList<>();
+    private final CatalogChanges changes = new CatalogChanges();
     private final Function<WalRecord, Optional<CatalogChange>> catalogs;
     private final LargestTransactions transactions = new LargestTransactions();
     private final ChangedFiles.Collected changed = new ChangedFiles.Collected(MOST);
@@ -58,18 +59,18 @@ public final class LogInspector implements SelectiveReading {
     private LogFacts.@Nullable Parameters parameters;
 
     public LogInspector() {
-        this(MOST, MOST_RELATIONS, new CatalogChanges()::of);
+        this(MOST, MOST_RELATIONS, null);
     }
 
-    private LogInspector(int most, int mostRelations, Function<WalRecord, Optional<CatalogChange>> catalogs) {
-        this.catalogs = catalogs;
+    private LogInspector(int most, int mostRelations, @Nullable Function<WalRecord, Optional<CatalogChange>> catalogs) {
+        this.catalogs = catalogs == null ? changes::of : catalogs;
         this.most = most;
         this.mostRelations = mostRelations;
     }
 
     /** Returns an inspector without limits, for a segment whose facts are {@linkplain LogFacts#isCut cut}. */
     public static LogInspector ofEverything() {
-        return ofEverything(new CatalogChanges()::of);
+        return new LogInspector(Integer.MAX_VALUE, Integer.MAX_VALUE, null);
     }
 
     /** @param catalogs returns the row that a record writes. It may know what earlier segments have done */
@@ -140,6 +141,9 @@ public final class LogInspector implements SelectiveReading {
     public LogFacts facts(List<Lsn> damage) {
         if (damage.size() >= SegmentReport.MAX_BAD_RECORDS) {
             cut.add(Part.DAMAGE);
+        }
+        if (changes.lacksRow()) {
+            cut.add(Part.NAMES);
         }
         return new LogFacts(
                 records,

@@ -3,6 +3,9 @@ package io.tidemark.pipeline.wal.rmgr;
 import io.tidemark.pipeline.wal.WalRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /**
  * Tells from a commit which rows of system catalogs its transaction has changed. A commit has a message to the caches for each
@@ -16,9 +19,10 @@ final class ChangedRows {
 
     private ChangedRows() {}
 
-    /** Whether the transaction has inserted, updated or deleted the row of the object with this OID. */
-    static boolean include(WalRecord record, long database, long oid) {
-        return of(record, database).stream().anyMatch(message -> message.hash() == hash((int) oid));
+    /** Returns a test by OID whether the transaction has inserted, updated or deleted the row of an object. */
+    static LongPredicate objects(WalRecord record, long database) {
+        Set<Integer> hashes = of(record, database).stream().map(Message::hash).collect(Collectors.toSet());
+        return oid -> hashes.contains(hash((int) oid));
     }
 
     /** Tells one cache that the row with this hash of its key has changed. */

@@ -5,6 +5,8 @@ import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.WalRecord;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface XactData extends MainData {
 
-    /** Whether the record commits a transaction that has inserted, updated or deleted the catalog row of an object. */
-    static boolean changesRowOf(WalRecord record, long database, long oid) {
-        return ChangedRows.include(record, database, oid);
+    /** Returns a test by OID whether the record commits a transaction that has inserted, updated or deleted the catalog row of an object. */
+    static LongPredicate changedRows(WalRecord record, long database) {
+        return ChangedRows.objects(record, database);
     }
 
     /**
@@ -63,6 +65,14 @@ public sealed interface XactData extends MainData {
          */
         public long xidIn(WalRecord record) {
             return prepared == null ? record.xid() : prepared.xid();
+        }
+
+        /** Returns that ID, and those of the subtransactions. */
+        public List<Long> xidsIn(WalRecord record) {
+            return subtransactions.isEmpty()
+                    ? List.of(xidIn(record))
+                    : Stream.concat(Stream.of(xidIn(record)), subtransactions.stream())
+                            .toList();
         }
     }
 

@@ -161,9 +161,7 @@ public final class RequiredParts {
             files.pages(
                     FilePath.of(directory + "/" + file),
                     page -> new HeapPage(page)
-                            .rows().stream()
-                                    .filter(row -> row.state() == HeapRow.State.VALID)
-                                    .forEach(rows));
+                            .rows().stream().filter(HeapRow::seemsCurrent).forEach(rows));
         }
     }
 
@@ -175,7 +173,7 @@ public final class RequiredParts {
     private static HeapRow fixedColumns(HeapRow row) {
         byte[] copy = new byte[Math.min(row.columns().remaining(), TABLESPACE_AT + Integer.BYTES)];
         columns(row).get(copy);
-        return new HeapRow(row.madeBy(), row.state(), ByteBuffer.wrap(copy));
+        return row.with(ByteBuffer.wrap(copy));
     }
 
     private void tablespace(HeapRow row) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.catalog.log;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -336,6 +337,15 @@ public final class ArchivedLog {
                                 .map(found -> new SegmentLog(segment, archived, found))
                                 .delayUntil(found -> indexed ? index.keep(found) : Mono.empty())
                         : passedOver(facts).map(found -> new SegmentLog(segment, archived, found))));
+    }
+
+    /** Returns up to where the repository has a segment's WAL. That is its end, unless it is unfinished. Empty if it is missing. */
+    public Mono<Lsn> endOf(WalSegmentName segment) {
+        return segments.find(segment)
+                .flatMap(form -> form.isUnfinished()
+                        ? records(segment, record -> {}).map(WalEnd::at).defaultIfEmpty(segment.end(size))
+                        : Mono.just(segment.end(size)))
+                .onErrorComplete(ObjectMissing.class);
     }
 
     /**

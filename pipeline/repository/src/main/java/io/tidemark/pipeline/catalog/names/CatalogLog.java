@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.catalog.names;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
@@ -12,9 +13,12 @@ import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.log.LogInspector;
+import io.tidemark.sinks.ObjectMissing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -42,6 +46,9 @@ public final class CatalogLog {
 
         /** Reads the records that begin in a segment, as {@link ArchivedLog} does. */
         Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs);
+
+        /** Returns the segment that is so many later, or earlier; empty if the stretch does not have it. */
+        Optional<WalSegmentName> beside(WalSegmentName segment, int steps);
     }
 
     /** A segment, and what it contains. */
@@ -65,17 +72,48 @@ public final class CatalogLog {
 
     /** Returns the segments with names or removals, oldest first. All removals are there; {@link #completed} adds missing names. */
     public List<Inspected> stored() {
-        return awaitList(wal.search(CatalogLog::matters).transform(inTurn(this::whole, 1)));
+        NavigableMap<WalSegmentName, Inspected> all = new TreeMap<>();
+        awaitEach(wal.search(CatalogLog::matters), found -> {
+            if (CUT.stream().anyMatch(found.facts()::isCut)) {
+                whole(found.segment()).forEach(one -> all.merge(one.segment(), one, CatalogLog::fuller));
+            } else {
+                all.putIfAbsent(found.segment(), found);
+            }
+        });
+        return List.copyOf(all.values());
+    }
+
+    private static Inspected fuller(Inspected a, Inspected b) {
+        return b.facts().names().size() > a.facts().names().size() ? b : a;
     }
 
     /**
-     * Reads the segment if its facts are incomplete. That is the case if a record continues in the next segment, or if a
-     * transaction dropped thousands of tables.
+     * Reads a segment whose facts are incomplete. That is the case if a record continues in the next segment, or if a transaction dropped
+     * thousands of tables. A row and its index entries give a name only together, so the segments beside it may be needed too.
      */
-    private Mono<Inspected> whole(Inspected found) {
-        return CUT.stream().noneMatch(found.facts()::isCut)
-                ? Mono.just(found)
-                : read(found.segment(), LogInspector.ofEverything(), file -> false);
+    private List<Inspected> whole(WalSegmentName segment) {
+        CatalogChanges changes = new CatalogChanges();
+        List<Inspected> read = new ArrayList<>();
+        read.add(await(read(segment, changes)));
+        Optional<WalSegmentName> before = changes.lacksRow() ? wal.beside(segment, -1) : Optional.empty();
+        if (before.isPresent()) {
+            changes = new CatalogChanges();
+            readIfThere(before.get(), changes).ifPresent(read::add);
+            read.add(await(read(segment, changes)));
+        }
+        Optional<WalSegmentName> next = changes.lacksEntries() ? wal.beside(segment, 1) : Optional.empty();
+        if (next.isPresent()) {
+            readIfThere(next.get(), changes).ifPresent(read::add);
+        }
+        return read;
+    }
+
+    private Optional<Inspected> readIfThere(WalSegmentName segment, CatalogChanges changes) {
+        return awaitOptional(read(segment, changes).onErrorComplete(ObjectMissing.class));
+    }
+
+    private Mono<Inspected> read(WalSegmentName segment, CatalogChanges changes) {
+        return read(segment, LogInspector.ofEverything(changes::of), file -> false);
     }
 
     private Mono<Inspected> read(WalSegmentName segment, LogInspector inspector, LongPredicate movedCatalogs) {

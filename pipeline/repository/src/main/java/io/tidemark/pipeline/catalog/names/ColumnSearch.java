@@ -47,9 +47,8 @@ final class ColumnSearch {
     }
 
     private Optional<RemovedObjects> newestIn(NameSources.Stretch stretch) {
-        TableNames names =
-                sources.tables(stretch, LogSpan.between(way, stretch.namesFrom(), stretch.end(), log.segmentSize()));
-        Set<TableNames.Id> tables = names.named(wanted);
+        TableNames names = sources.tables(way, stretch, stretch.end());
+        Set<TableNames.Id> tables = names.named(wanted).until().keySet();
         if (tables.isEmpty()) {
             return Optional.empty();
         }
@@ -61,16 +60,16 @@ final class ColumnSearch {
                             awaitDone(log.records(one.segment(), record -> {
                                 Lsn at = record.start().lsn();
                                 if (!at.isBefore(stretch.from()) && at.isBefore(stretch.end())) {
-                                    dropIn(one.segment(), record, tables, names).ifPresent(found::add);
+                                    dropIn(one.segment(), record, tables).ifPresent(found::add);
                                 }
                             }));
                             return !found.isEmpty();
                         })
-                .map(any -> found.get(found.size() - 1));
+                .map(any -> found.get(found.size() - 1))
+                .map(drop -> drop.in(names.database(drop.database(), drop.lsn())));
     }
 
-    private Optional<RemovedObjects> dropIn(
-            WalSegmentName segment, WalRecord record, Set<TableNames.Id> tables, TableNames names) {
+    private Optional<RemovedObjects> dropIn(WalSegmentName segment, WalRecord record, Set<TableNames.Id> tables) {
         if (!(MainData.of(record) instanceof XactData.Commit commit)
                 || commit.completion().invalidations() == 0) {
             return Optional.empty();
@@ -86,7 +85,7 @@ final class ColumnSearch {
                         commit.completion().xidIn(record),
                         commit.completion().time(),
                         table.database(),
-                        names.database(table.database(), at),
+                        null,
                         List.of(new RemovedObject(
                                 RemovedObject.How.COLUMN_DROPPED,
                                 table.number(),

@@ -7,14 +7,14 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.names.CatalogLog.Inspected;
 import io.tidemark.pipeline.catalog.names.NameSources.Stretch;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
-import io.tidemark.pipeline.wal.heap.CatalogChange;
-import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.scheduler.Scheduler;
 
@@ -38,9 +38,14 @@ public final class DropSearch {
      * @param way spans of one path through the timelines, the oldest first, without overlaps
      */
     public Stream<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted) {
+        return newestFirst(way, wanted, any -> {});
+    }
+
+    /** @param unnamed gets the objects that the stream passes, and that might fit if their whole names were known */
+    public Stream<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted, Consumer<RemovedObjects> unnamed) {
         List<Stretch> stretches = new ArrayList<>(sources.stretches(way));
         Collections.reverse(stretches);
-        return stretches.stream().flatMap(stretch -> in(way, stretch, wanted));
+        return stretches.stream().flatMap(stretch -> in(way, stretch, wanted, unnamed));
     }
 
     /**
@@ -69,7 +74,8 @@ public final class DropSearch {
                 : removed.lsn();
     }
 
-    private Stream<RemovedObjects> in(List<LogSpan> way, Stretch stretch, WantedName wanted) {
+    private Stream<RemovedObjects> in(
+            List<LogSpan> way, Stretch stretch, WantedName wanted, Consumer<RemovedObjects> unnamed) {
 
         List<LogSpan> spans = LogSpan.between(way, stretch.namesFrom(), stretch.end(), log.segmentSize());
         CatalogLog catalogs = new CatalogLog(sources.wal(spans));
@@ -82,22 +88,24 @@ public final class DropSearch {
         if (last == null) {
             return Stream.empty();
         }
-        KnownNames names = new KnownNames();
-        CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
-
-        for (CatalogChange row : sources.stored(stretch)) {
-            names.add(row);
-            files.addStored(row);
-        }
-        return new Replay(log, names, stretch.from(), stretch.end())
-                .newestFirst(catalogs.completed(stored, files, segment -> segment.compareTo(last) <= 0))
-                .map(removed -> removed.with(removed.objects().stream()
-                        .filter(object -> wanted.fits(removed.databaseName(), object))
-                        .toList()))
+        NameSources.Names names = sources.names(
+                way, stretch, catalogs, stored, segment -> segment.compareTo(last) <= 0 || stretch.backup() == null);
+        return new Replay(log, names.versions(), stretch)
+                .newestFirst(names.segments())
+                .map(removed -> fitting(removed, wanted, unnamed))
                 .filter(removed -> !removed.objects().isEmpty())
                 .filter(removed -> wanted.what() != WantedName.What.SCHEMA
-                        || new SchemaDrop(log, files, removed)
+                        || new SchemaDrop(log, names.files(), removed)
                                 .isConfirmed(LogSpan.between(
                                         spans, Lsn.INVALID, removed.lsn().plus(1), log.segmentSize())));
+    }
+
+    private static RemovedObjects fitting(RemovedObjects removed, WantedName wanted, Consumer<RemovedObjects> unnamed) {
+        Map<WantedName.Fit, List<RemovedObject>> objects = removed.objects().stream()
+                .collect(Collectors.groupingBy(object -> wanted.fit(removed.databaseName(), object)));
+        Optional.ofNullable(objects.get(WantedName.Fit.UNKNOWN))
+                .map(removed::with)
+                .ifPresent(unnamed);
+        return removed.with(objects.getOrDefault(WantedName.Fit.YES, List.of()));
     }
 }

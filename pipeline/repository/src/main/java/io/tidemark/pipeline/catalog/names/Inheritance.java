@@ -1,44 +1,79 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.catalog.names.StoredCatalogs.Link;
+import io.tidemark.pipeline.catalog.names.TableNames.Id;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.CatalogChanges;
+import io.tidemark.pipeline.wal.heap.RowPlace;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Says which tables are partitions or children of others, from rows of {@code pg_inherits}. Rows are only added, so a partition that was
- * detached can still count. A search then shows too much, but misses nothing. For one thread.
+ * Says which tables are partitions or children of others, while the WAL is read in order. A change of {@code pg_inherits} counts from the
+ * commit of its transaction on. For one thread.
  */
 public final class Inheritance {
-
-    private final Map<TableNames.Id, Set<TableNames.Id>> children = new HashMap<>();
-
     /** The files of {@code pg_inherits} after VACUUM FULL. */
-    private final Set<TableNames.Id> moved = new HashSet<>();
+    private final Set<Id> moved;
 
-    /** @param row the columns of a row of {@code pg_inherits}, lent */
-    void add(long database, ByteBuffer row) {
-        ByteBuffer in = row.slice().order(ByteOrder.LITTLE_ENDIAN);
-        if (in.limit() >= 2 * Integer.BYTES) {
-            children.computeIfAbsent(
-                            new TableNames.Id(database, Integer.toUnsignedLong(in.getInt(Integer.BYTES))),
-                            parent -> new HashSet<>())
-                    .add(new TableNames.Id(database, Integer.toUnsignedLong(in.getInt(0))));
-        }
+    private final Lsn complete;
+    private final Map<RowPlace, Link> rows = new HashMap<>();
+
+    /** For each child, the places of its rows. Those that {@link #rows} no longer has for it do not count. */
+    private final Map<Id, Set<RowPlace>> places = new HashMap<>();
+
+    /** The rows that may have been deleted. */
+    private final Set<RowPlace> unsure = new HashSet<>();
+
+    private final Map<Id, Set<Id>> everChildren = new HashMap<>();
+    private final Set<Id> everBelow = new HashSet<>();
+    private final Map<Long, List<Change>> open = new HashMap<>();
+
+    public enum Below {
+        NO,
+        PERHAPS,
+        YES
     }
 
-    /** Notes a file that {@code pg_inherits} has at some time. */
-    public void addFile(TableNames.Id file) {
-        moved.add(file);
+    /** An insert has only a link, a delete only an old place, and an update an old and a new one. */
+    private record Change(
+            @Nullable Link link,
+            @Nullable RowPlace from,
+            @Nullable RowPlace to) {}
+
+    /** @param complete where the backup with these rows has ended */
+    Inheritance(List<StoredVersion<Link>> stored, Set<Id> moved, Lsn complete) {
+        this.complete = complete;
+        this.moved = moved;
+        for (StoredVersion<Link> one : stored) {
+            if (one.madeBy() == 0) {
+                note(one.row());
+                put(one.row());
+            } else {
+                add(one.madeBy(), new Change(one.row(), null, null));
+            }
+            if (one.removedBy() != 0) {
+                add(one.removedBy(), new Change(null, one.row().place(), null));
+            }
+        }
     }
 
     /** Returns the numbers of the files whose records {@link #take} needs with their block bytes. */
@@ -48,31 +83,126 @@ public final class Inheritance {
         return files;
     }
 
-    /** Takes the next record, and returns whether it has given a table a parent. */
-    public boolean take(WalRecord record) {
-        if (!record.blockBytes().hasRemaining()) {
-            return false;
-        }
-        RelFileLocator file = record.blocks().get(0).relation();
-        if (file.relation() != ChangedFiles.INHERITS
-                && !moved.contains(new TableNames.Id(file.database(), file.relation()))) {
-            return false;
-        }
-        Optional<ByteBuffer> row = CatalogChanges.insertedRow(record);
-        row.ifPresent(columns -> add(file.database(), columns));
-        return row.isPresent();
+    /** Returns the transactions whose end is needed. */
+    public Set<Long> openTransactions() {
+        return Collections.unmodifiableSet(open.keySet());
     }
 
-    /** Returns the tables together with their partitions and children, on all levels. */
-    public Set<TableNames.Id> withChildren(Set<TableNames.Id> tables) {
-        Set<TableNames.Id> all = new HashSet<>(tables);
-        Deque<TableNames.Id> open = new ArrayDeque<>(tables);
-        while (!open.isEmpty()) {
-            for (TableNames.Id child : children.getOrDefault(open.pop(), Set.of())) {
-                if (all.add(child)) {
-                    open.push(child);
-                }
+    /** Takes a record that changes rows, and returns whether it may give a table a parent. */
+    public boolean take(WalRecord record, RelFileLocator file) {
+        if (file.relation() != ChangedFiles.INHERITS
+                && (moved.isEmpty() || !moved.contains(new Id(file.database(), file.relation())))) {
+            return false;
+        }
+        RowPlace from = RowPlace.leftBy(record).orElse(null);
+        RowPlace to = RowPlace.madeBy(record).orElse(null);
+        Link link = from != null || to == null
+                ? null
+                : CatalogChanges.insertedRow(record)
+                        .flatMap(columns -> Link.of(to, columns))
+                        .orElse(null);
+        add(record.xid(), new Change(link, from, to));
+        return link != null;
+    }
+
+    private void add(long xid, Change change) {
+        open.computeIfAbsent(xid, first -> new ArrayList<>()).add(change);
+        Optional.ofNullable(change.link()).ifPresent(this::note);
+    }
+
+    private void note(Link link) {
+        everChildren.computeIfAbsent(link.parentId(), first -> new HashSet<>()).add(link.childId());
+        everBelow.add(link.childId());
+    }
+
+    private void put(Link link) {
+        rows.put(link.place(), link);
+        unsure.remove(link.place());
+        places.computeIfAbsent(link.childId(), first -> new HashSet<>()).add(link.place());
+    }
+
+    /** Takes the rollback of a transaction or subtransaction, with its subtransactions. */
+    public void rollBack(List<Long> xids) {
+        xids.forEach(open::remove);
+    }
+
+    /**
+     * Takes a commit.
+     *
+     * @param xids of the transaction and its subtransactions
+     * @param between runs while the tables that the transaction has attached or detached all have their parents
+     */
+    public void commit(WalRecord commit, List<Long> xids, Runnable between) {
+        if (open.isEmpty()) {
+            between.run();
+            return;
+        }
+        List<Change> changes = xids.stream()
+                .flatMap(xid -> Stream.ofNullable(open.remove(xid)))
+                .flatMap(List::stream)
+                .toList();
+        changes.forEach(this::insert);
+        between.run();
+        changes.stream()
+                .filter(change -> change.from() != null && rows.remove(change.from()) == null && change.to() == null)
+                .map(change -> requireNonNull(change.from()).database())
+                .collect(Collectors.toSet())
+                .forEach(database -> doubtLinks(commit, database));
+    }
+
+    private void insert(Change change) {
+        Link old = change.from() == null ? null : rows.get(change.from());
+        RowPlace to = change.to();
+        if (change.link() != null) {
+            put(change.link());
+        } else if (old != null && to != null && !rows.containsKey(to)) {
+            put(old.at(to));
+        }
+    }
+
+    /** VACUUM FULL moves the rows to places that no record names. But a DETACH also changes the partition's row in {@code pg_class}. */
+    private void doubtLinks(WalRecord commit, long database) {
+        // While a backup ran, the WAL also deletes rows that the backup no longer has.
+        if (commit.start().lsn().isBefore(complete)) {
+            return;
+        }
+        LongPredicate isChanged = XactData.changedRows(commit, database);
+        rows.values().stream()
+                .filter(link -> link.place().database() == database && isChanged.test(link.child()))
+                .forEach(link -> unsure.add(link.place()));
+    }
+
+    /** Returns whether a table is known to have or to have had a parent. */
+    public boolean hasHadParent(Id table) {
+        return everBelow.contains(table);
+    }
+
+    /** Returns whether a table is now a partition or a child of one of these tables, on any level. */
+    public Below isBelow(Id table, Set<Id> parents) {
+        return isBelow(table, parents, new HashSet<>());
+    }
+
+    private Below isBelow(Id table, Set<Id> parents, Set<RowPlace> passed) {
+        Below best = Below.NO;
+        for (RowPlace place : places.getOrDefault(table, Set.of())) {
+            Link link = rows.get(place);
+            if (link != null && link.childId().equals(table) && passed.add(place)) {
+                Below above = parents.contains(link.parentId()) ? Below.YES : isBelow(link.parentId(), parents, passed);
+                Below own = above == Below.YES && unsure.contains(place) ? Below.PERHAPS : above;
+                best = own.compareTo(best) > 0 ? own : best;
             }
+        }
+        return best;
+    }
+
+    /** Returns the tables together with all that have been their partitions and children so far, also in open transactions. */
+    public Set<Id> withChildren(Set<Id> tables) {
+        Set<Id> all = new HashSet<>(tables);
+        Deque<Id> left = new ArrayDeque<>(tables);
+        while (!left.isEmpty()) {
+            everChildren.getOrDefault(left.pop(), Set.of()).stream()
+                    .filter(all::add)
+                    .forEach(left::push);
         }
         return all;
     }

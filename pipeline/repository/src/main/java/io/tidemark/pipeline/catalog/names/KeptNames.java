@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.CatalogRowJson;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.names.StoredCatalogs.Link;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
@@ -14,6 +15,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.wal.heap.RowPlace;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.nio.ByteBuffer;
@@ -24,12 +26,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Stores the names that a backup contains in {@code index/names/SYSTEM/LABEL.2}, because reading them from the backup takes a
+ * Stores the names and partitions that a backup contains in {@code index/names/SYSTEM/LABEL.3}, because reading them from the backup takes a
  * pass over its manifest. This is a cache: it may be deleted, and failures to write are ignored.
  */
 final class KeptNames {
     /** Enough for a quarter of a million relations. */
     private static final int MOST_BYTES = 32 << 20;
+
+    private static final String LINK = "INHERITS";
 
     private final SealedObjects objects;
     private final SystemIdentifier system;
@@ -42,17 +46,17 @@ final class KeptNames {
     }
 
     /** Returns the stored names, or reads them from the backup. */
-    Mono<List<CatalogChange>> of(Header backup) {
-        ObjectName name = ObjectNames.index("names/" + system + "/" + backup.label() + ".2");
+    Mono<StoredCatalogs> of(Header backup) {
+        ObjectName name = ObjectNames.index("names/" + system + "/" + backup.label() + ".3");
         return objects.smallFile(name, MOST_BYTES, facts -> {})
                 .map(KeptNames::read)
                 .onErrorResume(KeptNames::isNoAnswer, why -> Mono.empty())
                 .switchIfEmpty(Mono.defer(() -> new BackupNames(objects, system, backup, cpu)
-                        .read()
+                        .catalogs()
                         .flatMap(names -> keep(name, backup, names).thenReturn(names))));
     }
 
-    private Mono<Void> keep(ObjectName name, Header backup, List<CatalogChange> names) {
+    private Mono<Void> keep(ObjectName name, Header backup, StoredCatalogs names) {
         return Mono.defer(() -> {
             byte[] lines = write(names);
             if (lines.length > MOST_BYTES) {
@@ -75,31 +79,74 @@ final class KeptNames {
                 || error instanceof IllegalArgumentException;
     }
 
-    private static byte[] write(List<CatalogChange> names) {
+    private static byte[] write(StoredCatalogs catalogs) {
         StringBuilder lines = new StringBuilder();
-        for (CatalogChange one : names) {
-            JsonObject json = new JsonObject();
-            json.addProperty("catalog", one.catalog().name());
-            json.addProperty("database", one.database());
-            CatalogRowJson.write(one.row(), json);
+        for (StoredVersion<CatalogChange> one : catalogs.names()) {
+            JsonObject json = line(one, one.row().catalog().name(), one.row().database());
+            CatalogRowJson.write(one.row().row(), json);
+            lines.append(json).append('\n');
+        }
+        for (StoredVersion<Link> one : catalogs.links()) {
+            RowPlace place = one.row().place();
+            JsonObject json = line(one, LINK, place.database());
+            json.addProperty("file", place.file());
+            json.addProperty("block", place.block());
+            json.addProperty("number", place.number());
+            json.addProperty("child", one.row().child());
+            json.addProperty("parent", one.row().parent());
             lines.append(json).append('\n');
         }
         return lines.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    private static List<CatalogChange> read(ByteBuffer lines) {
-        List<CatalogChange> names = new ArrayList<>();
+    private static JsonObject line(StoredVersion<?> version, String catalog, long database) {
+        JsonObject json = new JsonObject();
+        json.addProperty("catalog", catalog);
+        json.addProperty("database", database);
+        if (version.madeBy() != 0 || version.removedBy() != 0) {
+            json.addProperty("xmin", version.madeBy());
+            json.addProperty("xmax", version.removedBy());
+        }
+        return json;
+    }
+
+    private static StoredCatalogs read(ByteBuffer lines) {
+        List<StoredVersion<CatalogChange>> names = new ArrayList<>();
+        List<StoredVersion<Link>> links = new ArrayList<>();
         try {
             StandardCharsets.UTF_8.decode(lines).toString().lines().forEach(line -> {
                 JsonObject json = JsonTree.object(StandardCharsets.UTF_8.encode(line));
-                names.add(new CatalogChange(
-                        NamingCatalog.valueOf(json.get("catalog").getAsString()),
-                        json.get("database").getAsLong(),
-                        CatalogRowJson.read(json)));
+                String catalog = json.get("catalog").getAsString();
+                long database = json.get("database").getAsLong();
+                if (catalog.equals(LINK)) {
+                    links.add(version(json, link(json, database)));
+                } else {
+                    names.add(version(
+                            json,
+                            new CatalogChange(NamingCatalog.valueOf(catalog), database, CatalogRowJson.read(json))));
+                }
             });
         } catch (RuntimeException other) {
             throw new IllegalArgumentException("not a list of names: " + other.getMessage(), other);
         }
-        return names;
+        return new StoredCatalogs(names, links);
+    }
+
+    private static Link link(JsonObject json, long database) {
+        return new Link(
+                new RowPlace(
+                        database,
+                        json.get("file").getAsLong(),
+                        json.get("block").getAsLong(),
+                        json.get("number").getAsInt()),
+                json.get("child").getAsLong(),
+                json.get("parent").getAsLong());
+    }
+
+    private static <T> StoredVersion<T> version(JsonObject json, T row) {
+        return json.has("xmin")
+                ? new StoredVersion<>(
+                        row, json.get("xmin").getAsLong(), json.get("xmax").getAsLong())
+                : new StoredVersion<>(row, 0, 0);
     }
 }

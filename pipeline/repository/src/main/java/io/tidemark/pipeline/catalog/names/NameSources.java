@@ -1,28 +1,35 @@
 package io.tidemark.pipeline.catalog.names;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.names.CatalogLog.Inspected;
+import io.tidemark.pipeline.catalog.names.CatalogVersions.Key;
+import io.tidemark.pipeline.catalog.names.StoredCatalogs.Link;
+import io.tidemark.pipeline.catalog.names.TableNames.Id;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.wal.heap.RowPlace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -43,12 +50,20 @@ public final class NameSources {
      * The log between the ends of two backups.
      *
      * @param backup gives the names at the beginning; null before the first backup
+     * @param next the one that ends the stretch; null after the last backup
      */
-    public record Stretch(@Nullable Header backup, Lsn from, Lsn end) {
+    public record Stretch(@Nullable Header backup, @Nullable Header next) {
+        public Lsn from() {
+            return backup == null ? Lsn.INVALID : backup.stop().lsn();
+        }
+
+        public Lsn end() {
+            return next == null ? LogSpan.END : next.stop().lsn();
+        }
 
         /** Returns from where on the log is needed for names. A file of a backup is as it was at some moment during the backup. */
         public Lsn namesFrom() {
-            return backup == null ? from : backup.redo();
+            return backup == null ? Lsn.INVALID : backup.redo();
         }
     }
 
@@ -71,13 +86,12 @@ public final class NameSources {
                 .toList();
         List<Stretch> stretches = new ArrayList<>();
         Header before = null;
-        Lsn from = Lsn.INVALID;
+
         for (Header backup : oldestFirst) {
-            stretches.add(new Stretch(before, from, backup.stop().lsn()));
+            stretches.add(new Stretch(before, backup));
             before = backup;
-            from = backup.stop().lsn();
         }
-        stretches.add(new Stretch(before, from, LogSpan.END));
+        stretches.add(new Stretch(before, null));
         return stretches;
     }
 
@@ -96,37 +110,94 @@ public final class NameSources {
         });
     }
 
-    /** Returns the rows of the stretch's backup. If they cannot be read, a search still works with the names in the log. */
-    List<CatalogChange> stored(Stretch stretch) {
+    /** Returns the rows of a backup. If they cannot be read, a search still works with the names in the log. */
+    private StoredCatalogs stored(@Nullable Header backup) {
         KeptNames kept = new KeptNames(log.objects(), log.system(), cpu);
-        return awaitOptional(Mono.justOrEmpty(stretch.backup())
-                        .flatMap(kept::of)
-                        .onErrorComplete(Unreadable::isDamagedOrMissing))
-                .orElse(List.of());
+        return awaitOptional(Mono.justOrEmpty(backup).flatMap(kept::of).onErrorComplete(Unreadable::isDamagedOrMissing))
+                .orElse(StoredCatalogs.NONE);
     }
 
     /**
      * Reads the names of tables for a stretch.
      *
-     * @param spans the segments from {@link Stretch#namesFrom} on, as far as the caller needs names
+     * @param way as for {@link #stretches}
+     * @param until as far as the caller needs names
      */
-    public TableNames tables(Stretch stretch, List<LogSpan> spans) {
-        List<CatalogChange> rows = stored(stretch);
-        CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
-        rows.forEach(files::addStored);
-        CatalogLog catalogs = new CatalogLog(wal(spans));
-        List<Inspected> segments = catalogs.completed(catalogs.stored(), files, segment -> true);
-        return new TableNames(
-                rows,
-                segments.stream().flatMap(one -> one.facts().names().stream()).toList());
+    public TableNames tables(List<LogSpan> way, Stretch stretch, Lsn until) {
+        CatalogLog catalogs = new CatalogLog(wal(LogSpan.between(way, stretch.namesFrom(), until, log.segmentSize())));
+        Names names = names(way, stretch, catalogs, catalogs.stored(), segment -> true);
+        return new TableNames(names.versions(), names.links(), names.backedUp());
     }
 
-    /** Reads from the stretch's backup which tables are partitions or children of others. */
-    public Inheritance inheritance(Stretch stretch, Set<Long> databases) {
-        Header backup = stretch.backup();
-        return backup == null || databases.isEmpty()
-                ? new Inheritance()
-                : await(new BackupNames(log.objects(), log.system(), backup, cpu).inheritance(databases));
+    /**
+     * All that is known about the objects of a stretch.
+     *
+     * @param segments those with names or removals
+     * @param backedUp the databases in the backup at the beginning
+     */
+    record Names(
+            CatalogVersions versions,
+            List<StoredVersion<Link>> links,
+            List<Inspected> segments,
+            CatalogFiles files,
+            Set<Long> backedUp) {}
+
+    /** The last parameters are those of {@link CatalogLog#completed}. */
+    Names names(
+            List<LogSpan> way,
+            Stretch stretch,
+            CatalogLog catalogs,
+            List<Inspected> inspected,
+            Predicate<WalSegmentName> needed) {
+        StoredCatalogs stored = stored(stretch.backup());
+        CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
+        Set<Long> backedUp = new HashSet<>();
+        for (StoredVersion<CatalogChange> one : stored.names()) {
+            files.addStored(one.row());
+            backedUp.add(one.row().database());
+        }
+        CatalogVersions versions = new CatalogVersions(new LoggedOutcomes(log, way), stretch.namesFrom());
+        versions.addStored(stored.names());
+        List<Inspected> segments = catalogs.completed(inspected, files, needed);
+        segments.forEach(one -> versions.add(one.facts()));
+        List<StoredVersion<Link>> links = new ArrayList<>(stored.links());
+        if (backedUp.isEmpty() || versions.newDatabases(backedUp).findAny().isPresent()) {
+            links.addAll(addUnchanged(stored(stretch.next()), versions, backedUp));
+        }
+        return new Names(versions, links, segments, files, backedUp);
+    }
+
+    /**
+     * The WAL names neither what was there before the first backup, nor what a new database has from its template. But an object that the
+     * WAL has not changed was the same as in the next backup.
+     *
+     * @return the partitions and children that the WAL may not show
+     */
+    private static List<StoredVersion<Link>> addUnchanged(
+            StoredCatalogs next, CatalogVersions versions, Set<Long> backedUp) {
+        Predicate<Id> isNew = relation -> versions.objects().getOrDefault(Key.ofRelation(relation), List.of()).stream()
+                .limit(1)
+                .anyMatch(first -> first.isWhole() && first.lsn().isValid());
+        List<StoredVersion<Link>> links = next.links().stream()
+                .filter(one -> one.madeBy() == 0)
+                .map(StoredVersion::row)
+                .filter(link -> !backedUp.contains(link.place().database())
+                        && !(isNew.test(link.childId()) && isNew.test(link.parentId())))
+                // Other rows may have had these places before.
+                .map(link -> link.at(new RowPlace(
+                        link.place().database(),
+                        0,
+                        link.place().block(),
+                        link.place().number())))
+                .map(link -> new StoredVersion<>(link, 0, 0))
+                .toList();
+        versions.addStored(next.names().stream()
+                .filter(one -> one.madeBy() == 0
+                        && !backedUp.contains(one.row().database())
+                        && !versions.objects().containsKey(Key.of(one.row())))
+                .map(one -> new StoredVersion<>(one.row(), 0, 0))
+                .toList());
+        return links;
     }
 
     CatalogLog.Wal wal(List<LogSpan> spans) {
@@ -140,6 +211,14 @@ public final class NameSources {
             public Mono<WalEnd> records(
                     WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
                 return log.records(segment, records, movedCatalogs);
+            }
+
+            @Override
+            public Optional<WalSegmentName> beside(WalSegmentName segment, int steps) {
+                WalSegmentSize size = log.segmentSize();
+                Lsn start = segment.start(size).plus((long) steps * size.bytes());
+                return LogSpan.names(LogSpan.between(spans, start, start.plus(1), size), size)
+                        .findFirst();
             }
         };
     }

@@ -1,12 +1,17 @@
 package io.tidemark.pipeline.catalog.names;
 
-import io.tidemark.pipeline.catalog.names.KnownNames.Known;
+import io.tidemark.pipeline.catalog.names.CatalogVersions.Key;
+import io.tidemark.pipeline.catalog.names.CatalogVersions.Version;
 import io.tidemark.pipeline.catalog.names.RemovedObject.How;
+import io.tidemark.pipeline.catalog.names.TableNames.Id;
+import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.heap.RelationKind;
 import io.tidemark.pipeline.wal.log.LogFacts.Removal;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Finds out what a commit dropped or truncated. Commits of VACUUM FULL, CLUSTER, REINDEX, ALTER TABLE and REFRESH MATERIALIZED
@@ -14,18 +19,18 @@ import java.util.List;
  * file. Such copies are not reported.
  */
 final class RemovalReading {
-    private final KnownNames names;
+    private final CatalogVersions names;
     private final Removal removal;
-    private final List<RemovedObject> objects = new ArrayList<>();
+    private final Set<RemovedObject> objects = new HashSet<>();
     private final List<Long> unnamed = new ArrayList<>();
 
-    private RemovalReading(KnownNames names, Removal removal) {
+    private RemovalReading(CatalogVersions names, Removal removal) {
         this.names = names;
         this.removal = removal;
     }
 
-    /** @param names at the time of the commit */
-    static List<RemovedObject> of(KnownNames names, Removal removal) {
+    /** Blocks. */
+    static List<RemovedObject> of(CatalogVersions names, Removal removal) {
         return new RemovalReading(names, removal).objects();
     }
 
@@ -33,7 +38,7 @@ final class RemovalReading {
         removal.dropped().forEach(this::dropped);
         boolean hasUnknownFiles = false;
         for (long file : removal.files()) {
-            Known owner = names.ownerOf(removal.database(), file);
+            Version owner = names.ownerOf(new Id(removal.database(), file), removal.lsn());
             hasUnknownFiles |= owner == null;
             if (owner != null) {
                 truncated(owner);
@@ -47,38 +52,47 @@ final class RemovalReading {
         if (hasUnknownFiles) {
             unnamed.forEach(oid -> objects.add(new RemovedObject(How.DROPPED, oid, RelationKind.OTHER, null, null)));
         }
-        objects.sort(Comparator.comparing(RemovedObject::kind).thenComparing(RemovedObject::toString));
-        return objects;
+        return objects.stream()
+                .sorted(Comparator.comparing(RemovedObject::kind).thenComparing(RemovedObject::toString))
+                .toList();
+    }
+
+    private Key key(long oid) {
+        return new Key(NamingCatalog.RELATION, removal.database(), oid);
     }
 
     private void dropped(long oid) {
-        Known known = names.relation(removal.database(), oid);
+        Version known = names.at(key(oid), removal.lsn());
         if (known == null) {
             unnamed.add(oid);
         } else if (known.relation().rewrites() == 0
-                && known.madeBy() != removal.xid()
+                && !names.isMadeBy(key(oid), removal.xid())
                 && !known.relation().kind().isPart()) {
             objects.add(object(How.DROPPED, known));
         }
     }
 
-    private void truncated(Known owner) {
+    private void truncated(Version owner) {
         long oid = owner.row().oid();
-        Known now = names.relation(removal.database(), oid);
-        if (now == null
-                || oid < BackupNames.FIRST_OF_USERS
-                || now.relation().rewrites() != 0
-                || now.relation().kind() != RelationKind.TABLE
-                || now.relation().tablespace() != owner.relation().tablespace()
+        if (oid < BackupNames.FIRST_OF_USERS
+                || owner.relation().rewrites() != 0
+                || owner.relation().kind() != RelationKind.TABLE
                 || removal.dropped().contains(oid)) {
             return;
         }
-        objects.add(object(How.TRUNCATED, now));
+        // SET TABLESPACE also gives a table a new file without a copy.
+        Version next = names.successor(removal.database(), owner, removal.lsn());
+        Version now = names.at(key(oid), removal.lsn());
+        // A rewrite gives it the file of its copy, which has the copy's OID as its number.
+boolean keepsRows = next != null && (next.relation().tablespace() != owner.relation().tablespace() || removal.dropped().contains(next.relation().file()));
+if (now != null && !keepsRows) {
+            objects.add(object(How.TRUNCATED, now));
+        }
     }
 
     /** Adds partitioned tables, which have no file of their own. */
     private void truncatedWithPartitions(long oid) {
-        Known known = names.relation(removal.database(), oid);
+        Version known = names.at(key(oid), removal.lsn());
         if (known != null
                 && known.relation().kind() == RelationKind.PARTITIONED_TABLE
                 && !removal.dropped().contains(oid)
@@ -87,12 +101,12 @@ final class RemovalReading {
         }
     }
 
-    private RemovedObject object(How how, Known known) {
+    private RemovedObject object(How how, Version known) {
         return new RemovedObject(
                 how,
                 known.row().oid(),
                 known.relation().kind(),
-                names.schema(removal.database(), known.relation().schema()),
+                names.schema(removal.database(), known.relation().schema(), removal.lsn()),
                 known.row().name(),
                 known.relation().schema());
     }

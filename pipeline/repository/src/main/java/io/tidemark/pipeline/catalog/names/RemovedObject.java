@@ -74,6 +74,9 @@ public record RemovedObject(
     /** Returns the name as SQL spells it, such as {@code shop.orders}; without a known name, a text with the OID. */
     @Override
     public String toString() {
+        if (name == null && how.isOfRows()) {
+            return "a table whose name is not known";
+        }
         if (name == null) {
             return how == How.DATABASE_DROPPED
                     ? "a database with OID " + oid + " whose name is not known"

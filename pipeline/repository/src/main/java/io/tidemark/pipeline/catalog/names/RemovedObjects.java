@@ -37,6 +37,10 @@ public record RemovedObjects(
         return new RemovedObjects(segment, lsn, xid, committed, database, databaseName, objects);
     }
 
+    RemovedObjects in(@Nullable String name) {
+        return new RemovedObjects(segment, lsn, xid, time, database, name, objects);
+    }
+
     RemovedObjects with(List<RemovedObject> others) {
         return new RemovedObjects(segment, lsn, xid, time, database, databaseName, others);
     }

@@ -70,9 +70,8 @@ final class SchemaDrop {
         } else if (record.start().lsn().equals(removed.lsn())
                 && MainData.of(record) instanceof XactData.Commit commit
                 && removed.objects().stream()
-                        .map(RemovedObject::schemaOid)
-                        .distinct()
-                        .anyMatch(schema -> XactData.changesRowOf(record, removed.database(), schema))) {
+                        .mapToLong(RemovedObject::schemaOid)
+                        .anyMatch(XactData.changedRows(record, removed.database()))) {
             xids.add(removed.xid());
             xids.addAll(commit.completion().subtransactions());
         }

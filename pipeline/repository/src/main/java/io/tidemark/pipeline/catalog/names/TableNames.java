@@ -1,35 +1,40 @@
 package io.tidemark.pipeline.catalog.names;
 
-import static io.tidemark.pipeline.wal.encoding.ServerEncoding.mayBeGuessedAs;
-import static java.util.Objects.requireNonNull;
-
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
-import io.tidemark.pipeline.wal.heap.CatalogChange;
-import io.tidemark.pipeline.wal.heap.NamingCatalog;
-import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.pipeline.catalog.names.CatalogVersions.Key;
+import io.tidemark.pipeline.catalog.names.CatalogVersions.Version;
+import io.tidemark.pipeline.catalog.names.StoredCatalogs.Link;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells to which table a file belongs, and how the table is called, while a stretch of WAL is read in order. For one thread. */
+/** Tells to which table a file belongs in one stretch of WAL, and how the table is called. For one thread. */
 public final class TableNames {
-
-    private final List<CatalogChange> stored;
-    private final List<LogFacts.Named> logged;
-    private final KnownNames names = new KnownNames();
-    private int next;
+    private final CatalogVersions versions;
+    private final List<StoredVersion<Link>> links;
+    private final Set<Long> backedUp;
+    private final Set<Long> fileNumbers;
 
     /** A number that is unique only within its database: an OID or a file number. */
     public record Id(long database, long number) {}
 
     /**
+     * The table that has a file.
+     *
+     * @param id has the number of the file instead of the OID if the table is not known
+     */
+    public record Owner(Id id, boolean isKnown) {}
+
+    /**
      * A table with its name at one moment. Each part of the name is null if it is not known.
      *
-     * @param id has the number of the file instead of the OID if the name is not known
+     * @param id as in {@link Owner}
      */
     public record Table(
             Id id,
@@ -47,112 +52,102 @@ public final class TableNames {
         }
     }
 
-    /**
-     * @param stored the rows of the backup at the beginning
-     * @param logged the rows that the WAL writes, in its order
-     */
-    TableNames(List<CatalogChange> stored, List<LogFacts.Named> logged) {
-        this.stored = stored;
-        this.logged = logged;
-        stored.forEach(names::add);
+    /** @param backedUp the databases whose rows have come from the backup at the beginning */
+    TableNames(CatalogVersions versions, List<StoredVersion<Link>> links, Set<Long> backedUp) {
+        this.versions = versions;
+        this.links = links;
+        this.backedUp = backedUp;
+        this.fileNumbers = versions.files().keySet().stream().map(Id::number).collect(Collectors.toSet());
     }
 
-    /** Returns whether any names have come from a backup. */
+    /** Returns whether any names have come from the backup at the beginning. */
     public boolean hasStoredNames() {
-        return !stored.isEmpty();
+        return !backedUp.isEmpty();
     }
 
-    /** Returns the same names, for another reading from the beginning. */
-    public TableNames fromTheStart() {
-        return new TableNames(stored, logged);
+    /** Returns whether a database may have tables that nothing names, such as those from its template. */
+    public boolean mayLackTablesOf(long database) {
+        return !backedUp.contains(database);
+    }
+
+    /** Returns whether that is so for one of some databases. */
+    public boolean mayLackTables(LongPredicate databases) {
+        return backedUp.isEmpty() || versions.newDatabases(backedUp).anyMatch(databases);
+    }
+
+    /** Returns whether any database has a file of this number. */
+    public boolean knowsFile(long number) {
+        return fileNumbers.contains(number);
     }
 
     /**
      * Returns the table whose rows a record changes. Null for a system catalog, for a TOAST table, and for the rows that a command such as
-     * ALTER TABLE only copies into a new file.
+     * ALTER TABLE only copies into a new file. A file serves one table whatever is rolled back, so this never blocks.
      *
-     * @param at where the record begins; not before that of the last call
+     * @param at where the record begins
      */
-    public @Nullable Table of(RelFileLocator file, Lsn at) {
-        advanceTo(at);
-        long database = file.database();
-        if (database == 0 || file.relation() < BackupNames.FIRST_OF_USERS) {
+    public @Nullable Owner ownerOf(RelFileLocator file, Lsn at) {
+        if (file.database() == 0 || file.relation() < BackupNames.FIRST_OF_USERS) {
             return null;
         }
-        KnownNames.Known owner = names.ownerOf(database, file.relation());
-        if (owner == null) {
-            return new Table(new Id(database, file.relation()), names.database(database), null, null);
+        Id id = new Id(file.database(), file.relation());
+        Version last = null;
+        for (Version one : versions.files().getOrDefault(id, List.of())) {
+            if (one.lsn().isBefore(at) && (last == null || one.relation().rewrites() == 0)) {
+                last = one;
+            }
         }
-        long rewritten = owner.relation().rewrites();
-        if (rewritten != 0 && file.relation() == owner.row().oid()) {
-            return null;
+        if (last == null) {
+            return new Owner(id, /* isKnown= */ false);
         }
-        // The copy gets the table's old file just before the commit. After a rollback that file is still the table's.
-        KnownNames.Known table =
-                names.relation(database, rewritten == 0 ? owner.row().oid() : rewritten);
-        if (table == null || table.relation().kind().isPart() || table.row().oid() < BackupNames.FIRST_OF_USERS) {
-            return null;
-        }
-        return new Table(
-                new Id(database, table.row().oid()),
-                names.database(database),
-                names.schema(database, table.relation().schema()),
-                table.row().name());
+        long rewritten = last.relation().rewrites();
+        long table = last.table();
+        // When the copy is gone, its file is the table's. The metadata of earlier releases may lack the row that says so.
+boolean isCopied = rewritten != 0 && last.row().oid() == file.relation() && !versions.isDropped(id, at);
+        return isCopied || last.relation().kind().isPart() || table < BackupNames.FIRST_OF_USERS
+                ? null
+                : new Owner(new Id(file.database(), table), /* isKnown= */ true);
     }
 
-    /** Returns the name of a database; null if it is not known. The position must not be before that of the last call. */
+    /** Returns how a table is called at a position. Blocks. */
+    public Table table(Owner owner, Lsn at) {
+        long database = owner.id().database();
+        Version version = owner.isKnown() ? versions.at(Key.ofRelation(owner.id()), at) : null;
+        return version == null
+                ? new Table(owner.id(), database(database, at), null, null)
+                : new Table(
+                        owner.id(),
+                        database(database, at),
+                        versions.schema(database, version.relation().schema(), at),
+                        version.row().name());
+    }
+
+    /** Returns the name of a database; null if it is not known. Blocks. */
     @Nullable
     String database(long oid, Lsn at) {
-        advanceTo(at);
-        return names.database(oid);
+        return versions.database(oid, at);
     }
 
-    private void advanceTo(Lsn at) {
-        while (next < logged.size() && logged.get(next).lsn().isBefore(at)) {
-            names.add(logged.get(next++));
-        }
+    /** Returns the relations that have a name at some time in the stretch, or may have it. Blocks. */
+    public NamedTables named(WantedName wanted) {
+        return new NamedTables(versions, wanted);
     }
 
-    /** Returns the relations that have a name at any time in the stretch, so that a rename hides nothing. */
-    public Set<Id> named(WantedName wanted) {
-        Set<Long> databases = rows(NamingCatalog.DATABASE)
-                .filter(one -> mayBeGuessedAs(wanted.database(), one.row().name()))
-                .map(one -> one.row().oid())
-                .collect(Collectors.toSet());
-        Set<Id> schemas = rows(NamingCatalog.SCHEMA)
-                .filter(one -> mayBeGuessedAs(wanted.schema(), one.row().name()))
-                .map(TableNames::id)
-                .collect(Collectors.toSet());
-        return rows(NamingCatalog.RELATION)
-                .filter(one -> mayBeGuessedAs(wanted.name(), one.row().name())
-                        && (wanted.database() == null || databases.contains(one.database())))
-                .filter(one -> {
-                    long schema = requireNonNull(one.row().relation()).schema();
-                    return wanted.schema() == null
-                            || schemas.contains(new Id(one.database(), schema))
-                            || (schema == KnownNames.PUBLIC && "public".equals(wanted.schema()));
-                })
-                .map(TableNames::id)
-                .collect(Collectors.toSet());
+    /** Returns the partitions and children in the backup of the stretch. The caller gives it the WAL from there on. */
+    public Inheritance inheritance(NameSources.Stretch stretch) {
+        return new Inheritance(links, filesOf(relation -> relation.number() == ChangedFiles.INHERITS), stretch.from());
     }
 
     /** Returns the files that some relations have at any time in the stretch. */
     public Set<Id> filesOf(Predicate<Id> relations) {
-        return rows(NamingCatalog.RELATION)
-                .filter(one -> relations.test(id(one)))
-                .map(one -> new Id(
-                        one.database(), requireNonNull(one.row().relation()).file()))
-                .filter(file -> file.number() != 0)
-                .collect(Collectors.toSet());
-    }
-
-    private Stream<CatalogChange> rows(NamingCatalog catalog) {
-        return Stream.concat(stored.stream(), logged.stream().map(LogFacts.Named::change))
-                .filter(one -> one.catalog() == catalog
-                        && (catalog != NamingCatalog.RELATION || one.row().relation() != null));
-    }
-
-    private static Id id(CatalogChange change) {
-        return new Id(change.database(), change.row().oid());
+        Set<Id> found = new HashSet<>();
+        versions.files().forEach((file, all) -> {
+            if (all.stream()
+                    .anyMatch(one ->
+                            relations.test(new Id(file.database(), one.table())))) {
+                found.add(file);
+            }
+        });
+        return found;
     }
 }

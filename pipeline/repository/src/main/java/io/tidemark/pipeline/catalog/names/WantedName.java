@@ -2,6 +2,7 @@ package io.tidemark.pipeline.catalog.names;
 
 import static io.tidemark.pipeline.wal.encoding.ServerEncoding.mayBeGuessedAs;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -80,13 +81,32 @@ public record WantedName(
         return parts.get(0);
     }
 
-    /** Whether an object matches. An object without a known name matches only if any name does. */
-    boolean fits(@Nullable String inDatabase, RemovedObject object) {
+    /** Whether a name is the wanted one. */
+    enum Fit {
+        NO,
+        /** A part of the name is not known, and the others fit. */
+        UNKNOWN,
+        YES
+    }
+
+    Fit fit(@Nullable String inDatabase, RemovedObject object) {
         boolean isDatabase = object.how() == RemovedObject.How.DATABASE_DROPPED;
-        return (what == What.ANYTHING || (what == What.DATABASE) == isDatabase)
-                && (database == null || mayBeGuessedAs(database, inDatabase))
-                && (schema == null || mayBeGuessedAs(schema, object.schema()))
-                && (name == null || mayBeGuessedAs(name, object.name()));
+        if (what != What.ANYTHING && (what == What.DATABASE) != isDatabase) {
+            return Fit.NO;
+        }
+        return fit(inDatabase, object.schema(), object.name());
+    }
+
+    /** Each part is null if it is not known. */
+    Fit fit(@Nullable String inDatabase, @Nullable String inSchema, @Nullable String found) {
+        return Collections.min(List.of(part(database, inDatabase), part(schema, inSchema), part(name, found)));
+    }
+
+    private static Fit part(@Nullable String typed, @Nullable String found) {
+        if (typed == null || mayBeGuessedAs(typed, found)) {
+            return Fit.YES;
+        }
+        return found == null ? Fit.UNKNOWN : Fit.NO;
     }
 
     /**

@@ -13,11 +13,10 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.names.Inheritance;
+import io.tidemark.pipeline.catalog.names.LoggedOutcomes;
 import io.tidemark.pipeline.catalog.names.NameSources;
 import io.tidemark.pipeline.catalog.names.NameSources.Stretch;
 import io.tidemark.pipeline.catalog.names.TableNames;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.WalEnd;
@@ -25,11 +24,14 @@ import io.tidemark.pipeline.wal.log.LogFacts;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -88,65 +90,76 @@ public final class RowSearch {
     }
 
     /**
-     * Passes on each transaction that has changed a table and committed, in the order of the log.
+     * Passes on each transaction that has changed a table and committed, in the order of the log. So it does with each one whose rows may belong
+     * to that table.
      *
      * @param from earlier records are not counted, even if their transaction commits later
      * @param to is not included; {@link LogSpan#END} for all
      */
     public Searched ofTable(WantedRows wanted, Lsn from, Lsn to, Consumer<CommittedRows> commits) {
+        List<Stretch> stretches = stretches(from, to).stream()
+                .filter(stretch -> !spans(stretch, to).isEmpty())
+                .toList();
+        if (stretches.isEmpty()) {
+            return new Searched(/* isKnown= */ false, List.of());
+        }
+        Stretch last = stretches.get(stretches.size() - 1);
+        TableNames lastNames = names(last, earlier(to, last.end()));
+        Set<TableNames.Id> atTheEnd = lastNames.named(wanted.table()).until().entrySet().stream()
+                .filter(table -> table.getValue().equals(LogSpan.END))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
         OpenTransactions open = new OpenTransactions();
         Set<String> doubts = new LinkedHashSet<>();
         boolean isKnown = false;
-        for (Stretch stretch : stretches(from, to)) {
-            Lsn begin = later(from, stretch.from());
+        for (Stretch stretch : stretches) {
             Lsn end = earlier(to, stretch.end());
-            List<LogSpan> spans = LogSpan.between(way, stretch.namesFrom(), end, size);
-            if (spans.isEmpty()) {
-                continue;
-            }
-            TableNames names = names(stretch, end);
+            TableNames names = stretch.equals(last) ? lastNames : names(stretch, end);
             Header backup = stretch.backup();
             if (backup != null && !names.hasStoredNames()) {
                 doubts.add("the names of tables cannot be read from backup " + backup.label());
             }
-            TableReading reading = new TableReading(
-                    log, wanted, names, databases -> inheritance(stretch, databases, doubts), open, commits);
-            AtomicReference<Lsn> expected =
-                    new AtomicReference<>(spans.get(0).first().start(size));
-            awaitEach(log.forwards(spans, LogQuestion.ANYTHING), found -> {
-                missing(
-                                expected.getAndSet(found.segment().end(size)),
-                                found.segment().start(size))
-                        .ifPresent(doubts::add);
-                reading.read(found, begin, end)
-                        .filter(early -> early.kind() != WalEnd.Kind.INPUT && early.kind() != WalEnd.Kind.UNWRITTEN)
-                        .ifPresent(early -> doubts.add("segment " + found.segment() + " is damaged: " + early.why()));
-            });
-            missing(
-                            requireNonNull(expected.get()),
-                            spans.get(spans.size() - 1).last().end(size))
-                    .ifPresent(doubts::add);
+            TableReading reading = new TableReading(log, wanted, stretch, names, atTheEnd, open);
+            read(spans(stretch, to), found -> reading.read(found, later(from, stretch.from()), end, commits), doubts);
             isKnown |= reading.knowsTheName();
         }
         List<String> shown = new ArrayList<>(doubts.stream().limit(MOST_DOUBTS).toList());
-        List<Long> unended = open.xids();
-        if (to.equals(LogSpan.END) && !unended.isEmpty()) {
-            shown.add("transaction " + unended.get(unended.size() - 1)
-                    + " has changed the table too, and its end is not in the archive");
+        if (to.equals(LogSpan.END)) {
+            open.lastRunning(new LoggedOutcomes(log, way))
+                    .ifPresent(xid -> shown.add("transaction " + xid
+                            + " may have changed the table too, and its end is not in the archive"));
         }
         return new Searched(isKnown, shown);
     }
 
-    private Inheritance inheritance(Stretch stretch, Set<Long> databases, Set<String> doubts) {
-        try {
-            return sources.inheritance(stretch, databases);
-        } catch (RuntimeException damaged) {
-            if (!Unreadable.isDamagedOrMissing(damaged)) {
-                throw damaged;
-            }
-            doubts.add("the partitions of the table cannot be read from a backup: " + damaged.getMessage());
-            return new Inheritance();
-        }
+    /** Describes the segments that are missing from a position on, each as the end of a sentence. */
+    public Set<String> gapsFrom(Lsn from) {
+        Set<String> gaps = new LinkedHashSet<>();
+        read(LogSpan.between(way, from, LogSpan.END, size), found -> Optional.empty(), gaps);
+        return gaps;
+    }
+
+    private List<LogSpan> spans(Stretch stretch, Lsn to) {
+        return LogSpan.between(way, stretch.namesFrom(), earlier(to, stretch.end()), size);
+    }
+
+    /** Offers each segment to a reading, and notes those that are missing or damaged. */
+    private void read(List<LogSpan> spans, Function<SegmentLog, Optional<WalEnd>> reading, Set<String> doubts) {
+        AtomicReference<Lsn> expected =
+                new AtomicReference<>(spans.get(0).first().start(size));
+        awaitEach(log.forwards(spans, LogQuestion.ANYTHING), found -> {
+            missing(
+                            expected.getAndSet(found.segment().end(size)),
+                            found.segment().start(size))
+                    .ifPresent(doubts::add);
+            reading.apply(found)
+                    .filter(early -> early.kind() != WalEnd.Kind.INPUT && early.kind() != WalEnd.Kind.UNWRITTEN)
+                    .ifPresent(early -> doubts.add("segment " + found.segment() + " is damaged: " + early.why()));
+        });
+        missing(
+                        requireNonNull(expected.get()),
+                        spans.get(spans.size() - 1).last().end(size))
+                .ifPresent(doubts::add);
     }
 
     /** Describes the segments from one position up to another, which a search did not get, unless they have all expired. */
@@ -196,14 +209,15 @@ public final class RowSearch {
                     RowChange change = xids.contains(record.xid()) && !at.isBefore(begin) && at.isBefore(end)
                             ? RowChange.of(record)
                             : null;
-                    TableNames.Table table = change == null ? null : names.of(change.file(), at);
-                    if (change != null && table != null && !open.completesMove(record.xid(), change)) {
-                        open.add(xids.first(), table, change);
+                    TableNames.Owner owner = change == null ? null : names.ownerOf(change.file(), at);
+                    if (change != null && owner != null && !open.completesMove(record.xid(), change)) {
+                        open.of(xids.first(), owner, names, at, Belonging.WANTED)
+                                .add(change, names, at, Belonging.WANTED);
                     }
                 }));
             }
         }
-        return new Counted(open.end(xids.first(), List.of()), isComplete);
+        return new Counted(CountedRows.named(open.end(List.of(xids.first()))), isComplete);
     }
 
     private static boolean mayHave(LogFacts facts, NavigableSet<Long> xids) {
@@ -221,9 +235,9 @@ public final class RowSearch {
     private TableNames names(Stretch stretch, Lsn until) {
         Loaded known = loaded;
         if (known != null && known.stretch().equals(stretch) && !known.until().isBefore(until)) {
-            return known.names().fromTheStart();
+            return known.names();
         }
-        TableNames names = sources.tables(stretch, LogSpan.between(way, stretch.namesFrom(), until, size));
+        TableNames names = sources.tables(way, stretch, until);
         loaded = new Loaded(stretch, until, names);
         return names;
     }

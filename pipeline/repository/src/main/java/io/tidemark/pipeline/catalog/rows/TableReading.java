@@ -8,7 +8,11 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.names.Inheritance;
+import io.tidemark.pipeline.catalog.names.Inheritance.Below;
+import io.tidemark.pipeline.catalog.names.LoggedOutcomes;
+import io.tidemark.pipeline.catalog.names.NameSources.Stretch;
 import io.tidemark.pipeline.catalog.names.TableNames;
+import io.tidemark.pipeline.catalog.names.TableNames.Id;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.RowChange;
@@ -18,59 +22,52 @@ import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Reads the segments of one stretch between backups that matter for one table, and passes on the commits. For one use. */
 final class TableReading {
-
     private final ArchivedLog log;
     private final WantedRows wanted;
     private final TableNames names;
     private final Inheritance inheritance;
-    private final Set<TableNames.Id> named;
+    private final WantedTables tables;
     private final OpenTransactions open;
-    private final Consumer<CommittedRows> commits;
 
     /** The files of {@code pg_inherits}; empty if children do not matter. */
     private final Set<Long> inheritsFiles;
 
-    private Set<TableNames.Id> tables;
+    /** The commits of the segment that is being read. */
+    private final List<Supplier<CommittedRows>> committed = new ArrayList<>();
 
-    /** The files of {@link #tables}; null after those have changed. */
-    private @Nullable Set<Long> files;
-
+    /** @param later as for {@link WantedTables} */
     TableReading(
             ArchivedLog log,
             WantedRows wanted,
+            Stretch stretch,
             TableNames names,
-            Function<Set<Long>, Inheritance> stored,
-            OpenTransactions open,
-            Consumer<CommittedRows> commits) {
+            Set<Id> later,
+            OpenTransactions open) {
         this.log = log;
         this.wanted = wanted;
         this.names = names;
         this.open = open;
-        this.commits = commits;
-        this.named = names.named(wanted.table());
-        boolean withChildren = wanted.children() == WantedRows.Children.INCLUDED && !named.isEmpty();
-        this.inheritance = withChildren
-                ? stored.apply(named.stream().map(TableNames.Id::database).collect(Collectors.toSet()))
-                : new Inheritance();
-        names.filesOf(relation -> relation.number() == ChangedFiles.INHERITS).forEach(inheritance::addFile);
-        this.inheritsFiles = withChildren ? inheritance.files() : Set.of();
-        this.tables = inheritance.withChildren(named);
+        this.inheritance = names.inheritance(stretch);
+        this.tables = new WantedTables(wanted, names, inheritance, later);
+        this.inheritsFiles = tables.includesChildren() ? inheritance.files() : Set.of();
     }
 
     /** Returns whether a table has the wanted name in this stretch. */
     boolean knowsTheName() {
-        return !named.isEmpty();
+        return tables.knowsTheName();
     }
 
     /**
@@ -78,27 +75,43 @@ final class TableReading {
      *
      * @return where the records end too early; empty if they do not
      */
-    Optional<WalEnd> read(SegmentLog found, Lsn from, Lsn to) {
+    Optional<WalEnd> read(SegmentLog found, Lsn from, Lsn to, Consumer<CommittedRows> commits) {
         WalSegmentName segment = found.segment();
         boolean counts = segment.end(log.segmentSize()).isAfter(from);
-        Predicate<LogFacts> matters = facts -> facts.changed().mayChange(RowChange.Kind.INSERTED, inheritsFiles)
-                || (counts && (open.mayEndIn(facts) || wanted.mayBeIn(facts.changed(), files())));
+        Predicate<LogFacts> matters = facts -> mayChangeChildren(facts) || (counts && mayChangeRows(facts));
         if (!matters.test(found.facts()) || !matters.test(own(found))) {
             return Optional.empty();
         }
-        return awaitOptional(log.recordsIfReadable(
+        Optional<WalEnd> end = awaitOptional(log.recordsIfReadable(
                 segment,
                 record -> {
-                    if (!inheritsFiles.isEmpty() && inheritance.take(record)) {
-                        tables = inheritance.withChildren(named);
-                        files = null;
-                    }
-                    if (!record.start().lsn().isBefore(from)
-                            && record.start().lsn().isBefore(to)) {
-                        take(segment, record);
+                    if (record.start().lsn().isBefore(to)) {
+                        take(segment, record, from);
                     }
                 },
                 inheritsFiles::contains));
+        committed.forEach(commit -> commits.accept(commit.get()));
+        committed.clear();
+        return end;
+    }
+
+    private boolean mayChangeChildren(LogFacts facts) {
+        ChangedFiles changed = facts.changed();
+        return !inheritsFiles.isEmpty()
+                && (changed.mayChange(RowChange.Kind.INSERTED, inheritsFiles)
+                        || Stream.of(RowChange.Kind.UPDATED, RowChange.Kind.DELETED)
+                                .anyMatch(kind -> tables.hasChildren()
+                                        ? changed.mayChange(kind, inheritsFiles)
+                                        : changed.of(kind).stream().anyMatch(inheritsFiles::contains))
+                        || LoggedOutcomes.mayEndIn(facts, inheritance.openTransactions()));
+    }
+
+    private boolean mayChangeRows(LogFacts facts) {
+        return LoggedOutcomes.mayEndIn(facts, open.xids())
+                || wanted.mayBeIn(
+                        facts.changed(),
+                        file -> tables.files().contains(file)
+                                || (file != ChangedFiles.INHERITS && !names.knowsFile(file)));
     }
 
     /** The index shortens the lists of files, and an older version writes none there. The segment's own metadata may say more. */
@@ -109,41 +122,54 @@ final class TableReading {
                         .facts();
     }
 
-    private Set<Long> files() {
-        if (files == null) {
-            files = names.filesOf(tables::contains).stream()
-                    .map(TableNames.Id::number)
-                    .collect(Collectors.toSet());
-        }
-        return files;
-    }
-
-    private void take(WalSegmentName segment, WalRecord record) {
+    private void take(WalSegmentName segment, WalRecord record, Lsn from) {
         RowChange change = RowChange.of(record);
         if (change != null) {
-            TableNames.Table table = names.of(change.file(), record.start().lsn());
-            if (table != null
-                    && !open.completesMove(record.xid(), change)
-                    && tables.contains(table.id())
-                    && wanted.kinds().contains(change.kind())) {
-                open.add(record.xid(), table, change);
+            if (!inheritsFiles.isEmpty() && inheritance.take(record, change.file())) {
+                tables.noteNewChild();
+            }
+            if (!record.start().lsn().isBefore(from)) {
+                count(record.xid(), change, record.start().lsn());
             }
         } else if (record.resourceManager().equals(RmgrId.XACT)) {
+
             MainData data = MainData.of(record);
             if (data instanceof XactData.Abort abort) {
-                open.end(abort.completion().xidIn(record), abort.completion().subtransactions());
+                List<Long> xids = abort.completion().xidsIn(record);
+                open.end(xids);
+                inheritance.rollBack(xids);
             } else if (data instanceof XactData.Commit commit) {
-                long xid = commit.completion().xidIn(record);
-                List<TableRows> rows = open.end(xid, commit.completion().subtransactions());
-                if (!rows.isEmpty()) {
-                    commits.accept(new CommittedRows(
-                            segment,
-                            record.start().lsn(),
-                            xid,
-                            commit.completion().time(),
-                            rows));
-                }
+                List<Long> xids = commit.completion().xidsIn(record);
+                List<CountedRows> rows = open.end(xids);
+                inheritance.commit(record, xids, () -> commit(segment, record, commit.completion(), rows));
             }
+        }
+    }
+
+    private void count(long xid, RowChange change, Lsn at) {
+        TableNames.Owner owner = names.ownerOf(change.file(), at);
+        if (owner != null && !open.completesMove(xid, change) && wanted.kinds().contains(change.kind())) {
+            Belonging belonging = tables.of(owner, at);
+            if (!belonging.equals(Belonging.NONE)) {
+                open.of(xid, owner, names, at, belonging).add(change, names, at, belonging);
+            }
+        }
+    }
+
+    private void commit(WalSegmentName segment, WalRecord record, XactData.Completion commit, List<CountedRows> rows) {
+        if (rows.isEmpty()) {
+            return;
+        }
+        Map<Below, List<CountedRows>> sorted = rows.stream()
+                .collect(Collectors.groupingBy(
+                        one -> one.belonging().at(inheritance, one.owner().id())));
+        List<CountedRows> sure = sorted.getOrDefault(Below.YES, List.of());
+        List<CountedRows> unsure = sorted.getOrDefault(Below.PERHAPS, List.of());
+        Lsn at = record.start().lsn();
+        long xid = commit.xidIn(record);
+        if (!sure.isEmpty() || !unsure.isEmpty()) {
+            committed.add(() -> new CommittedRows(
+                    segment, at, xid, commit.time(), CountedRows.named(sure), CountedRows.named(unsure)));
         }
     }
 }

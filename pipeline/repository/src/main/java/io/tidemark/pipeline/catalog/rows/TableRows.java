@@ -3,6 +3,10 @@ package io.tidemark.pipeline.catalog.rows;
 import io.tidemark.pipeline.catalog.names.TableNames;
 import io.tidemark.pipeline.wal.RowChange;
 import java.util.Comparator;
+import java.util.Locale;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How many rows of one table a transaction has changed. A row that moves to another partition counts as updated in the one that it leaves.
@@ -10,9 +14,8 @@ import java.util.Comparator;
 public record TableRows(TableNames.Table table, long inserted, long updated, long deleted) {
 
     /** The table with the most changed rows comes first. */
-    static final Comparator<TableRows> LARGEST_FIRST = Comparator.comparingLong(
-                    (TableRows one) -> -(one.inserted + one.updated + one.deleted))
-            .thenComparing(one -> one.table.toString());
+    static final Comparator<TableRows> LARGEST_FIRST =
+            Comparator.comparingLong((TableRows one) -> -one.all()).thenComparing(one -> one.table.toString());
 
     public long of(RowChange.Kind kind) {
         return switch (kind) {
@@ -20,6 +23,18 @@ public record TableRows(TableNames.Table table, long inserted, long updated, lon
             case UPDATED -> updated;
             case DELETED -> deleted;
         };
+    }
+
+    long all() {
+        return inserted + updated + deleted;
+    }
+
+    /** Returns a text such as {@code 3 inserted, 1 deleted}. */
+    public static String counts(ToLongFunction<RowChange.Kind> rows) {
+        return Stream.of(RowChange.Kind.values())
+                .filter(kind -> rows.applyAsLong(kind) > 0)
+                .map(kind -> rows.applyAsLong(kind) + " " + kind.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(", "));
     }
 
     /** The same as JSON shows it. */

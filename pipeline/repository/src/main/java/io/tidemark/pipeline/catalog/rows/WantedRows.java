@@ -4,6 +4,8 @@ import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * The changes that a person searches for.
@@ -24,8 +26,10 @@ public record WantedRows(WantedName table, Children children, Set<RowChange.Kind
     }
 
     /** Returns whether a segment may have such a change in one of these files. A move between partitions is logged as a delete. */
-    boolean mayBeIn(ChangedFiles changed, Set<Long> files) {
-        return kinds.stream().anyMatch(kind -> changed.mayChange(kind, files))
-                || (kinds.contains(RowChange.Kind.UPDATED) && changed.mayChange(RowChange.Kind.DELETED, files));
+    boolean mayBeIn(ChangedFiles changed, LongPredicate files) {
+        Predicate<RowChange.Kind> has =
+                kind -> changed.of(kind).stream().anyMatch(file -> file == ChangedFiles.ANY || files.test(file));
+        return kinds.stream().anyMatch(has)
+                || (kinds.contains(RowChange.Kind.UPDATED) && has.test(RowChange.Kind.DELETED));
     }
 }

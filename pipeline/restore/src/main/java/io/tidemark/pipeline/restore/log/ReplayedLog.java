@@ -107,6 +107,14 @@ public final class ReplayedLog {
                     WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
                 return ReplayedLog.this.records(segment, records, movedCatalogs);
             }
+
+            @Override
+            public Optional<WalSegmentName> beside(WalSegmentName segment, int steps) {
+                Lsn start = segment.start(size).plus((long) steps * size.bytes());
+                return Optional.of(start)
+                        .filter(at -> !at.isBefore(from.alignedDown(size.bytes())) && at.isBefore(end))
+                        .map(ReplayedLog.this::segmentAt);
+            }
         });
     }
 

@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.names.BackupNames;
 import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.catalog.pack.StoredChunks;
@@ -34,6 +35,7 @@ final class SmallFiles {
 
     private final Draft draft;
     private final ManifestSurvey survey;
+    private final Scheduler cpu;
     private final StoredText text;
     private volatile @Nullable DatabaseNames names;
     private volatile @Nullable String settings;
@@ -41,6 +43,7 @@ final class SmallFiles {
     SmallFiles(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         this.draft = draft;
         this.survey = survey;
+        this.cpu = cpu;
         StoredChunks chunks = new StoredChunks(
                 new PackReader(draft.source().objects(), new ReadingTurns(AT_ONCE)),
                 draft.backup().cluster().systemIdentifier(),
@@ -131,8 +134,14 @@ final class SmallFiles {
     }
 
     private Mono<List<StoredDatabase>> rows(byte[] map) {
+        BackupNames backup =
+                new BackupNames(draft.source().objects(), draft.system().system(), draft.backup(), cpu);
         return text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
-                .map(heap -> StoredDatabase.rows(heap, draft.backup().cluster().blockSize(), survey::hasFilesOf));
+                .flatMap(heap -> sequential(() -> StoredDatabase.rows(
+                        heap,
+                        draft.backup().cluster().blockSize(),
+                        survey::hasFilesOf,
+                        row -> awaitOptional(backup.judged(row)))));
     }
 
     /** Returns the reader of small files. Most of them lie side by side, so one request serves many. */

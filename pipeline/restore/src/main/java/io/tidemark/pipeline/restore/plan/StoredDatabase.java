@@ -1,24 +1,26 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.pipeline.catalog.names.StoredRow;
+import io.tidemark.pipeline.catalog.names.StoredVersion;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.wal.heap.CatalogRow;
 import io.tidemark.pipeline.wal.heap.HeapPage;
 import io.tidemark.pipeline.wal.heap.HeapRow;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
- * A row of {@code pg_database}, read from the table's file in the backup. Pure.
+ * A row of {@code pg_database}, read from the table's file in the backup.
  *
  * <p>Source: PostgreSQL 15 to 19, catalog/pg_database.h.
  *
@@ -47,33 +49,46 @@ record StoredDatabase(long oid, String name, boolean isTemplate, Set<String> loc
     }
 
     /**
-     * Returns the newest row of each database, as far as the file itself shows it.
+     * Returns the row of each database.
      *
      * @param heap whole pages
      * @param hasFiles tells a dropped database from one whose row is being changed
+     * @param judge looks up the transactions of a row, and returns empty if it does not count. It is asked only if a database has rows that differ
      */
-    static List<StoredDatabase> rows(byte[] heap, int blockSize, LongPredicate hasFiles) {
-        Map<Long, StoredRow> newest = new TreeMap<>();
-        Map<StoredRow, ByteBuffer> columns = new HashMap<>();
+    static List<StoredDatabase> rows(
+            byte[] heap,
+            int blockSize,
+            LongPredicate hasFiles,
+            Function<HeapRow, Optional<StoredVersion<HeapRow>>> judge) {
+        Map<Long, List<HeapRow>> versions = new TreeMap<>();
         for (int at = 0; at + blockSize <= heap.length; at += blockSize) {
             for (HeapRow row : new HeapPage(ByteBuffer.wrap(heap, at, blockSize)).rows()) {
-                if (row.columns().limit() > TEMPLATE_AT) {
-                    StoredRow.of(row, NamingCatalog.DATABASE, /* postgresMajor= */ 0)
-                            .ifPresent(version -> {
-                                newest.merge(version.content().oid(), version, StoredRow::newer);
-                                columns.put(version, row.columns());
-                            });
+                if (row.columns().limit() > TEMPLATE_AT && row.creation() != HeapRow.Counts.NO) {
+                    versions.computeIfAbsent(of(row).oid(), first -> new ArrayList<>())
+                            .add(row);
                 }
             }
         }
-        return newest.values().stream()
-                .filter(row -> row.state() == HeapRow.State.VALID
-                        || hasFiles.test(row.content().oid()))
-                .map(row -> of(row, requireNonNull(columns.get(row))))
-                .toList();
+        versions.entrySet()
+                .removeIf(one ->
+                        one.getValue().stream().noneMatch(HeapRow::seemsCurrent) && !hasFiles.test(one.getKey()));
+        return versions.values().stream().map(all -> of(counting(all, judge))).toList();
     }
 
-    private static StoredDatabase of(StoredRow row, ByteBuffer columns) {
+    /** The WAL of the backup has the changes that were made during it. One that was open before is taken to commit. */
+    private static HeapRow counting(List<HeapRow> all, Function<HeapRow, Optional<StoredVersion<HeapRow>>> judge) {
+        return all.stream().map(StoredDatabase::of).distinct().count() == 1
+                ? all.get(0)
+                : all.stream()
+                        .flatMap(row -> judge.apply(row).stream())
+                        .min(Comparator.comparing(version -> version.removedBy() != 0))
+                        .map(StoredVersion::row)
+                        .orElse(all.get(0));
+    }
+
+    private static StoredDatabase of(HeapRow version) {
+        ByteBuffer columns = version.columns();
+        CatalogRow row = CatalogRow.ofOther(columns).orElseThrow();
         Set<String> locales = new TreeSet<>();
         int at = LOCALES_AT;
         // A short text begins with one odd byte, whose other bits are the length with that byte.
@@ -87,6 +102,6 @@ record StoredDatabase(long oid, String name, boolean isTemplate, Set<String> loc
                     .toString());
             at += length;
         }
-        return new StoredDatabase(row.content().oid(), row.content().name(), columns.get(TEMPLATE_AT) != 0, locales);
+        return new StoredDatabase(row.oid(), row.name(), columns.get(TEMPLATE_AT) != 0, locales);
     }
 }

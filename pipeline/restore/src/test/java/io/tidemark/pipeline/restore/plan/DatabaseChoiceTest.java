@@ -19,6 +19,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -91,7 +92,7 @@ final class DatabaseChoiceTest {
         tuple(page, 2, 16_402, "young", 0);
         page.putShort(12, (short) (24 + 4 * 4));
 
-        assertThat(StoredDatabase.rows(page.array(), PAGE, any -> false))
+        assertThat(StoredDatabase.rows(page.array(), PAGE, any -> false, row -> Optional.empty()))
                 .containsExactly(new StoredDatabase(16_400, "löwe", false), new StoredDatabase(16_402, "young", false));
     }
 

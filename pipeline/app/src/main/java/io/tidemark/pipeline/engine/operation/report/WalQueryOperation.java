@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.engine.operation.report;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.within;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
@@ -14,8 +16,11 @@ import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
+import io.tidemark.pipeline.inspect.find.SearchEnd;
+import io.tidemark.pipeline.inspect.find.ServerAnswer;
 import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.wal.LogSegment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * Answers questions about the archived WAL.
@@ -34,9 +42,19 @@ public record WalQueryOperation(
         ClusterSettings cluster,
         List<RepositorySettings> repositories,
         @Nullable SystemIdentifier system) {
+    private static final Duration FOR_THE_SERVER = Duration.ofSeconds(2);
+    private static final ServerAnswer LATE = new ServerAnswer.Unreachable("it has not answered yet");
 
-    /** What a search has found in one repository. */
-    public record Searched(String repository, LogSearch.Reach reach, LogQuery.Found found) {}
+    /**
+     * What a search has found in one repository.
+     *
+     * @param end null if the repository has no WAL that can be searched
+     */
+    public record Searched(
+            String repository,
+            LogSearch.Reach reach,
+            LogQuery.Found found,
+            @Nullable SearchEnd end) {}
 
     /**
      * Asks the repositories until one has found something. If none has, returns the result of the first one that has WAL.
@@ -44,6 +62,18 @@ public record WalQueryOperation(
      * @param skipped is told why other repositories could not be asked, unless none could
      */
     public Searched find(LogQuery query, Consumer<Throwable> skipped) {
+        // The server is asked beside the search, so that one that is lost does not hold it up for long.
+        Sinks.One<ServerAnswer> server = Sinks.one();
+        Disposable asking =
+                sequential(() -> site.server(cluster).ask()).subscribe(server::tryEmitValue, server::tryEmitError);
+        try {
+            return find(query, server.asMono(), skipped);
+        } finally {
+            asking.dispose();
+        }
+    }
+
+    private Searched find(LogQuery query, Mono<ServerAnswer> server, Consumer<Throwable> skipped) {
         List<RuntimeException> failures = new ArrayList<>();
         Searched best = null;
         for (RepositorySettings settings : repositories) {
@@ -53,7 +83,12 @@ public record WalQueryOperation(
                     settings,
                     opened -> LogSearch.of(opened, system(opened)).map(search -> {
                         LogQuery.Found found = query.ask(search, site.cpu());
-                        return new Searched(settings.name(), search.reach(), found);
+                        return new Searched(
+                                settings.name(),
+                                search.reach(),
+                                found,
+                                search.end(within(FOR_THE_SERVER, () -> await(server), () -> LATE))
+                                        .orElse(null));
                     }));
             Optional.ofNullable(answer.failure()).ifPresent(failures::add);
             Searched searched = answer.result();

@@ -89,7 +89,12 @@ public final class GuardedRestore implements AutoCloseable {
         requireAccepted(objections, due);
         RestoreRequest request = refresh == null ? order.request() : refresh.of(order.request(), operation);
         UndoneStatement statement = order.before();
-        TurningPoint point = statement == null ? null : operation.turningPoint(request, statement, caller.choice());
+        TurningPoint point = statement == null
+                ? null
+                : operation.turningPoint(
+                        request,
+                        mode.isDryRun() ? statement.with(UndoneStatement.Reach.ARCHIVE) : statement,
+                        caller.choice());
         RestorePlan plan;
         try {
             plan = HostNeeds.noted(

@@ -1,0 +1,105 @@
+package io.tidemark.pipeline.engine.operation;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.inspect.before.ArchiveWait;
+import io.tidemark.pipeline.inspect.before.Candidates;
+import io.tidemark.pipeline.inspect.before.TurningPoint;
+import io.tidemark.pipeline.inspect.before.TurningPointSearch;
+import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.inspect.find.LiveServer;
+import io.tidemark.pipeline.inspect.find.ServerAnswer;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import reactor.core.publisher.Mono;
+
+/**
+ * Chooses the repository in which the statement of {@code --before} is searched.
+ *
+ * @param systems where to search, in this order
+ */
+record StatementSearch(
+        Site site,
+        ClusterSettings cluster,
+        List<RepositorySettings> repositories,
+        Function<RepositorySettings, Mono<Repository>> openings,
+        RecoveryGoal goal,
+        List<SystemIdentifier> systems) {
+
+    /**
+     * Finds the last moment before a statement, in the first repository that contains the statement. An optional repository may
+     * lack the newest one, so it is asked only if the required ones were searched and do not have any. A repository is searched only when it has
+     * the last WAL of the server.
+     *
+     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
+     * @return if none contains it, fails with the failure of the first repository that was searched; if none could be searched,
+     *     with that of the first one
+     */
+    TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
+        AtomicBoolean asked = new AtomicBoolean();
+        Candidates.Choice once = candidates -> {
+            asked.set(true);
+            return choice.of(candidates);
+        };
+        List<RepositorySettings> sorted = repositories.stream()
+                .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
+                .toList();
+        boolean hasRequired = sorted.get(0).requirement() == Requirement.REQUIRED;
+        LiveServer server = site.server(cluster);
+        // Today's server says nothing about an earlier state of a bucket.
+        ServerAnswer answer = site.asOf().isPresent() ? ServerAnswer.NOT_ASKED : server.ask();
+        ArchiveWait wait = new ArchiveWait(
+                server,
+                statement.reach() == UndoneStatement.Reach.SERVER ? answer : ServerAnswer.NOT_ASKED,
+                site.files());
+        TurningPointSearch.Along along = new TurningPointSearch.Along(
+                goal.timeline(), goal.timeline() != null || goal.follow() == RecoveryGoal.Follow.LATEST, answer);
+        RuntimeException first = null;
+        RefusedForSafety notThere = null;
+        for (RepositorySettings settings : sorted) {
+            if (hasRequired && settings.requirement() != Requirement.REQUIRED && notThere == null) {
+                throw mayLag(settings, requireNonNull(first));
+            }
+            Mono<Repository> opening = openings.apply(settings);
+            try (Repository repository = await(opening)) {
+                wait.require(repository, systems, goal.timeline());
+                return TurningPointSearch.find(repository, systems, along, statement, once, site.cpu());
+            } catch (BranchUndecided undecided) {
+                throw undecided.refusal();
+            } catch (RuntimeException failure) {
+                if (asked.get()) {
+                    // A repository that lags may have only one of the candidates, and must not decide instead.
+                    throw failure;
+                }
+                first = first == null ? failure : first;
+                if (notThere == null && failure instanceof RefusedForSafety refused) {
+                    notThere = refused;
+                }
+            }
+        }
+        throw notThere != null ? notThere : requireNonNull(first);
+    }
+
+    private static RefusedForSafety mayLag(RepositorySettings optional, Throwable why) {
+        return new RefusedForSafety(
+                "repository \"" + optional.name()
+                        + "\" is optional and may lack the newest statement of this kind, and no required"
+                        + " repository can be searched: " + why.getMessage(),
+                "bring that repository back, or search what this one has: --repository "
+                        + ShellWord.of(optional.name()),
+                why);
+    }
+}
