@@ -255,8 +255,7 @@ final class FixedHistoriesTest {
                     }
                     Standbys.loseNewPrimary(history);
                     new Restores(history).copy(Target.latest(history));
-                    Backups.withoutAPart(history);
-                    Standbys.loseNewPrimary(history);
+                    ExtractStep.justAfterADrop(history); Backups.withoutAPart(history); Standbys.loseNewPrimary(history);
                 });
     }
 

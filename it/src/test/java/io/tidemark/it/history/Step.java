@@ -46,7 +46,8 @@ enum Step {
     RESTORE_COPY(5, history -> true, history -> new Restores(history).copy()),
     REFRESH_STAGING(1, History::isHealthy, Refreshes::twice),
     REHEARSE(2, history -> true, RehearsalStep::run),
-    RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
+    RESCUE_AT_ONCE(2, history -> history.isHealthy() && !history.mayLackKeys(), ExtractStep::justAfterADrop),
+RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
     LOSE_DATA_DISK(3, Restores::mayLoseDataDisk, history -> new Restores(history).afterLostDataDisk());
 
     /** What a step does. It fails if Tidemark breaks a rule. */
