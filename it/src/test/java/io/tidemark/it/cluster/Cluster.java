@@ -163,6 +163,11 @@ public final class Cluster implements AutoCloseable {
         return this;
     }
 
+    /** Also allows the warnings and errors that have this text, in addition to those that are allowed already. */
+    public void expectWarning(String text) {
+        warnings.expectAlso(text);
+    }
+
     public boolean isEncrypted() {
         return tde != null;
     }

@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +30,11 @@ final class Warnings {
 
     /** @param expected a warning may appear if its line has one of these texts, such as a code */
     Warnings(List<String> expected) {
-        this.expected = expected;
+        this.expected = new CopyOnWriteArrayList<>(expected);
+    }
+
+    void expectAlso(String text) {
+        expected.add(text);
     }
 
     void read(String source, String text) {

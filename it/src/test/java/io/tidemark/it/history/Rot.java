@@ -44,7 +44,7 @@ final class Rot {
                 .as("the exit code of verify")
                 .isEqualTo(4);
         if (hasSecond && history.random().nextBoolean()) {
-            history.must(History.words(VERIFY, "--repair"));
+            repair(history, object);
             new Restores(history).copy();
             return;
         }
@@ -66,6 +66,37 @@ final class Rot {
         Files.write(object, sound);
         history.production().give(object);
         history.must(VERIFY);
+    }
+
+    /**
+     * A repair overwrites nothing, so a corrupt object stays and gets a second copy beside it. Each later recovery that reads a corrupt segment
+     * reports TM-ARC-012. The history allows that report only for this object and this copy.
+     */
+    private static void repair(History history, Path object) throws IOException {
+        List<Path> before = secondCopies(object);
+        history.must(History.words(VERIFY, "--repair"));
+        for (Path copy : secondCopies(object)) {
+            if (!before.contains(copy)) {
+                history.note("the repair has stored " + copy);
+                history.production()
+                        .cluster()
+                        .expectWarning("so its second copy is used object=" + name(history, object) + " used="
+                                + name(history, copy) + " ");
+            }
+        }
+    }
+
+    private static List<Path> secondCopies(Path object) throws IOException {
+        try (Stream<Path> files = Files.list(object.getParent())) {
+            return files.filter(file -> file.toString().startsWith(object + ".again."))
+                    .toList();
+        }
+    }
+
+    /** Returns the name that messages give to the object in this file. It begins with the system identifier. */
+    private static String name(History history, Path file) {
+        String path = file.toString();
+        return path.substring(path.indexOf("/" + history.era().system() + "/") + 1);
     }
 
     private static String newestBackup(History history) {
