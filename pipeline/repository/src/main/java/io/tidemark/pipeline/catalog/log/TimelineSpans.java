@@ -2,7 +2,6 @@ package io.tidemark.pipeline.catalog.log;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -16,12 +15,11 @@ import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.spans.StreamedWal;
+import io.tidemark.pipeline.wal.LastBranchPoint;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectName;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -120,19 +118,12 @@ final class TimelineSpans {
         Map<TimelineId, LogSpan> spans = new TreeMap<>();
         others.forEach(span -> spans.put(span.timeline(), span));
         for (WalSegmentName partial : partials) {
-            Optional<Lsn> branch = histories.stream()
-                    .flatMap(history -> history.endOf(partial.timeline()).stream())
-                    .max(Comparator.naturalOrder())
-                    .filter(end -> end.isAfter(partial.start(size)) && end.isBefore(partial.end(size)));
-            if (branch.isPresent()
-                    && histories.stream()
-                            .filter(history -> history.endOf(partial.timeline()).equals(branch))
-                            .map(TimelineHistory::timeline)
-                            .filter(isWanted)
-                            .map(partial::withTimeline)
-                            .noneMatch(copy -> others.stream().anyMatch(span -> span.contains(copy)))) {
-                extend(spans, partial);
-            }
+            LastBranchPoint.of(partial.timeline(), histories)
+                    .filter(branch -> branch.position().isAfter(partial.start(size))
+                            && branch.position().isBefore(partial.end(size)))
+                    .filter(branch -> !branch.isContinued(
+                            partial, isWanted, copy -> others.stream().anyMatch(span -> span.contains(copy))))
+                    .ifPresent(branch -> extend(spans, partial));
         }
         return List.copyOf(spans.values());
     }

@@ -14,8 +14,8 @@ import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.wal.LastBranchPoint;
 import io.tidemark.pipeline.wal.TimelineHistory;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -90,12 +90,10 @@ public final class PartialWal {
     }
 
     private void addLast(WalSegmentName last, boolean isNamed) {
-        Optional<Lsn> branch = histories.stream()
-                .flatMap(history -> history.endOf(last.timeline()).stream())
-                .max(Comparator.naturalOrder());
+        Optional<LastBranchPoint> branch = LastBranchPoint.of(last.timeline(), histories);
         if (branch.isEmpty()) {
             addWithoutBranchPoint(last, isNamed);
-        } else if (!isContinued(last, branch)) {
+        } else if (!isContinued(last, branch.get())) {
             add(last, TimelineHistory.none(last.timeline()), any -> true);
         } else if (isNamed) {
             // After a switchover, the file has only a checkpoint. A plan need not depend on it then.
@@ -104,12 +102,11 @@ public final class PartialWal {
     }
 
     /** Whether a timeline that is still wanted has a copy of the segment up to the branch point, or had one until it expired. */
-    private boolean isContinued(WalSegmentName last, Optional<Lsn> branch) {
-        return histories.stream()
-                .filter(history -> history.endOf(last.timeline()).equals(branch))
-                .filter(history -> !timelines.isDeadEnd(history.timeline()))
-                .map(history -> last.withTimeline(history.timeline()))
-                .anyMatch(copy -> wal.contains(copy) || system.expiredWal().isRemoved(copy));
+    private boolean isContinued(WalSegmentName last, LastBranchPoint branch) {
+        return branch.isContinued(
+                last,
+                timeline -> !timelines.isDeadEnd(timeline),
+                copy -> wal.contains(copy) || system.expiredWal().isRemoved(copy));
     }
 
     /** The file proves a promotion whose history file is missing. Nobody knows which of its commits belong to production, so the user must name the timeline. */

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.wal.LastBranchPoint;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -129,8 +129,9 @@ public record PartialSegments(SealedObjects objects, SystemIdentifier system, Wa
     /** Emits the last position at which a stored history file leaves a timeline; empty if none does. */
     public Mono<Lsn> lastBranchPoint(TimelineId timeline) {
         return StoredHistory.allAfter(objects, system, timeline)
-                .flatMapIterable(later -> later.endOf(timeline).stream().toList())
-                .reduce(BinaryOperator.maxBy(Lsn::compareTo));
+                .collectList()
+                .flatMap(later -> Mono.justOrEmpty(LastBranchPoint.of(timeline, later)))
+                .map(LastBranchPoint::position);
     }
 
     /** A history file that cannot be read matters only if an earlier timeline has a file that the segment might come from. */
