@@ -1,12 +1,18 @@
 package io.tidemark.sinks.answer;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Says which bytes of an object an answer brings.
@@ -38,6 +44,27 @@ public record SentBytes(long length, @Nullable String range) {
                 ? new DamagedObject(said, null)
                 : new StoreUnavailable(
                         said + "\nHINT: does a proxy in front of the store remove the header Range?", null);
+    }
+
+    /** Passes on the body of an answer, and fails as soon as it is longer or shorter than {@code length}. The buffers are given to the subscriber. */
+    public static Flux<ByteBuf> exactly(long length, Flux<ByteBuffer> body, String request) {
+        return Flux.defer(() -> {
+            AtomicLong left = new AtomicLong(length);
+            return body.<ByteBuf>handle((bytes, sink) -> {
+                        if (left.addAndGet(-bytes.remaining()) < 0) {
+                            sink.error(otherLength(length, request));
+                        } else if (bytes.hasRemaining()) {
+                            sink.next(Unpooled.wrappedBuffer(bytes));
+                        }
+                    })
+                    .concatWith(Mono.defer(
+                            () -> left.get() == 0 ? Mono.empty() : Mono.error(otherLength(length, request))));
+        });
+    }
+
+    private static StoreUnavailable otherLength(long length, String request) {
+        return new StoreUnavailable(
+                request + ": the answer announced " + length + " bytes, but had a different length", null);
     }
 
     private long objectSize() {

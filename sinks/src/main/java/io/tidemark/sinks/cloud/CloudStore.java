@@ -3,7 +3,6 @@ package io.tidemark.sinks.cloud;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.InvalidName;
@@ -26,12 +25,11 @@ import io.tidemark.sinks.cloud.CloudService.Content;
 import io.tidemark.sinks.cloud.CloudService.Entry;
 import io.tidemark.sinks.upload.PartPlan;
 import io.tidemark.sinks.upload.Upload;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -102,21 +100,11 @@ public final class CloudStore implements ObjectStore {
             // Without a subscriber, the connection of the answer would stay open.
             return content.bytes().take(1).onErrorComplete().thenMany(Flux.error(refusal));
         }
-        AtomicLong left = new AtomicLong(length);
-        Supplier<StoreException> otherLength = () -> new StoreUnavailable(
-                getting(name) + ": the answer announced " + length + " bytes, but had a different length", null);
-        return content.bytes()
+        Flux<ByteBuffer> body = content.bytes()
                 .onErrorMap(
                         error -> !(error instanceof StoreException),
-                        error -> new StoreUnavailable(getting(name) + ": the answer was interrupted: " + error, error))
-                .<ByteBuf>handle((bytes, sink) -> {
-                    if (left.addAndGet(-bytes.remaining()) < 0) {
-                        sink.error(otherLength.get());
-                    } else if (bytes.hasRemaining()) {
-                        sink.next(Unpooled.wrappedBuffer(bytes));
-                    }
-                })
-                .concatWith(Mono.defer(() -> left.get() == 0 ? Mono.empty() : Mono.error(otherLength.get())));
+                        error -> new StoreUnavailable(getting(name) + ": the answer was interrupted: " + error, error));
+        return SentBytes.exactly(length, body, getting(name));
     }
 
     private DamagedObject beyond(ObjectName name, ByteRange range, String answered) {

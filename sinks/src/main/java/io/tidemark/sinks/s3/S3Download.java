@@ -1,14 +1,11 @@
 package io.tidemark.sinks.s3;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
-import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.answer.SentBytes;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -48,23 +45,8 @@ record S3Download(S3Requests requests, ObjectName name) {
         if (refusal != null) {
             return answer.bytes().onErrorComplete().thenMany(Flux.error(refusal));
         }
-        AtomicLong left = new AtomicLong(length);
-        return answer.bytes()
-                .onErrorMap(error -> requests.whileReading(name, error))
-                .<ByteBuf>handle((bytes, sink) -> {
-                    int size = bytes.remaining();
-                    if (left.addAndGet(-size) < 0) {
-                        sink.error(otherLength(length));
-                    } else if (size > 0) {
-                        sink.next(Unpooled.wrappedBuffer(bytes));
-                    }
-                })
-                .concatWith(Mono.defer(() -> left.get() == 0 ? Mono.empty() : Mono.error(otherLength(length))));
-    }
-
-    private StoreUnavailable otherLength(long length) {
-        return new StoreUnavailable(
-                what() + ": the answer announced " + length + " bytes, but had a different length", null);
+        return SentBytes.exactly(
+                length, answer.bytes().onErrorMap(error -> requests.whileReading(name, error)), what());
     }
 
     private String what() {
