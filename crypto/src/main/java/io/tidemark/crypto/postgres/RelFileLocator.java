@@ -7,6 +7,12 @@ package io.tidemark.crypto.postgres;
  * <p>Source: PostgreSQL 17, src/include/storage/relfilelocator.h.
  */
 public record RelFileLocator(long tablespace, long database, long relation) implements Comparable<RelFileLocator> {
+    /** The OID of the tablespace {@code pg_default}, whose files are in the directory {@code base}. */
+    public static final long DEFAULT_TABLESPACE = 1663;
+
+    /** The OID of the tablespace {@code pg_global}, whose files are in the directory {@code global}. */
+    public static final long GLOBAL_TABLESPACE = 1664;
+
     public RelFileLocator {
         requireOid("tablespace", tablespace, 1);
         requireOid("database", database, 0);

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.tde;
 
+import static io.tidemark.crypto.postgres.RelFileLocator.DEFAULT_TABLESPACE;
+
 import io.tidemark.crypto.DamagedTdeFile;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.tde.keys.ProviderFile;
@@ -25,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 public record KeyDamage(String file, @Nullable RelFileLocator relation, TidemarkException why) {
     static final String KNOWN_PROVIDERS =
             "this version knows providers of the types file, vault-v2 and kmip: upgrade Tidemark, or give pg_tde a principal key at one of those";
-
-    private static final long DEFAULT_TABLESPACE = 1663;
 
     static KeyDamage ofRelation(String file, RelFileLocator relation, DamagedTdeFile damaged) {
         return new KeyDamage(

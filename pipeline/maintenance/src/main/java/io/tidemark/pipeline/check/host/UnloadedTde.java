@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
+import static io.tidemark.crypto.postgres.RelFileLocator.DEFAULT_TABLESPACE;
+
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
@@ -28,7 +30,6 @@ import java.util.Optional;
  */
 final class UnloadedTde {
     private static final String LIBRARIES = "shared_preload_libraries";
-    private static final long DEFAULT_TABLESPACE = 1663;
 
     private UnloadedTde() {}
 

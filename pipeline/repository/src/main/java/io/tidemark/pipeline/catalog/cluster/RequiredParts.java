@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.cluster;
 
+import static io.tidemark.crypto.postgres.RelFileLocator.DEFAULT_TABLESPACE;
+import static io.tidemark.crypto.postgres.RelFileLocator.GLOBAL_TABLESPACE;
 import static io.tidemark.pipeline.catalog.cluster.ReplayedChange.oid;
 
 import io.tidemark.pipeline.catalog.cluster.ReplayedChange.Kind;
@@ -59,8 +61,6 @@ public final class RequiredParts {
             List.of("global/", "pg_multixact/members/", "pg_multixact/offsets/");
 
     private static final String GLOBAL = "global";
-    private static final long DEFAULT_TABLESPACE = 1663;
-    private static final long GLOBAL_TABLESPACE = 1664;
 
     /** The OID of {@code pg_tablespace}. */
     public static final long TABLESPACES = 1213;

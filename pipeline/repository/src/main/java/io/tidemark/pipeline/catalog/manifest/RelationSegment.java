@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.catalog.manifest;
 
+import static io.tidemark.crypto.postgres.RelFileLocator.DEFAULT_TABLESPACE;
+import static io.tidemark.crypto.postgres.RelFileLocator.GLOBAL_TABLESPACE;
+
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import java.util.Optional;
@@ -8,9 +11,6 @@ import java.util.Optional;
  * A file that belongs to a relation. Each fork of a relation is split into files of limited size, which are numbered from 0.
  */
 public record RelationSegment(RelFileLocator locator, ForkNumber fork, int segment) {
-    private static final long DEFAULT_TABLESPACE = 1663;
-    private static final long GLOBAL_TABLESPACE = 1664;
-
     private static final int OID_DIGITS = 10;
     private static final int SEGMENT_DIGITS = 9;
 

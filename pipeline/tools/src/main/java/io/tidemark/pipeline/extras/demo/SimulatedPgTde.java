@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.extras.demo;
 
+import static io.tidemark.crypto.postgres.RelFileLocator.DEFAULT_TABLESPACE;
+
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -41,7 +43,6 @@ import java.util.stream.Stream;
  */
 public final class SimulatedPgTde {
     private static final String PROVIDER = "demo-ring";
-    private static final long DEFAULT_TABLESPACE = 1663;
     private static final Pattern RELATION = Pattern.compile("([0-9]+)(_fsm|_vm|_init)?(?:\\.([0-9]+))?");
 
     private final Path keyRing;
