@@ -38,8 +38,11 @@ public record RmgrId(int number) {
 
     public static final RmgrId XLOG = new RmgrId(0);
     public static final RmgrId XACT = new RmgrId(1);
+    public static final RmgrId STORAGE = new RmgrId(2);
+    public static final RmgrId CLOG = new RmgrId(3);
     public static final RmgrId DATABASE = new RmgrId(4);
     public static final RmgrId TABLESPACE = new RmgrId(5);
+    public static final RmgrId MULTIXACT = new RmgrId(6);
     public static final RmgrId RELATION_MAP = new RmgrId(7);
     public static final RmgrId STANDBY = new RmgrId(8);
     public static final RmgrId HEAP = new RmgrId(10);

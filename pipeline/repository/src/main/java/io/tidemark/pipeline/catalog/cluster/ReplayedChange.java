@@ -5,6 +5,7 @@ import io.tidemark.pipeline.wal.TdeOperation;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.InvalidDatabase;
 import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.ObjectData;
 import io.tidemark.pipeline.wal.rmgr.TdeData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.nio.ByteBuffer;
@@ -21,10 +22,11 @@ import java.util.OptionalLong;
  * @param number of a relation's file or of a segment, or 0
  */
 record ReplayedChange(Kind kind, long owner, long number) {
-    private static final int STORAGE = 2;
     private static final int CREATE_FILE = 0x10;
-    private static final int CLOG = 3;
-    private static final int MULTIXACT = 6;
+    private static final int NEW_XACT_PAGE = 0x00;
+    private static final int NEW_OFFSETS_PAGE = 0x00;
+    private static final int NEW_MEMBERS_PAGE = 0x10;
+    private static final int TRUNCATE_MULTIXACT = 0x30;
 
     enum Kind {
         DATABASE,
@@ -68,29 +70,41 @@ record ReplayedChange(Kind kind, long owner, long number) {
             return removals(record);
         } else if (main.limit() < Integer.BYTES) {
             return List.of();
-        } else if (manager.equals(RmgrId.DATABASE)) {
-            return List.of(Kind.DATABASE.of(oid(main, 0)));
-        } else if (manager.equals(RmgrId.TABLESPACE)) {
-            return List.of(Kind.TABLESPACE.of(oid(main, 0)));
+        } else if (manager.equals(RmgrId.DATABASE) || manager.equals(RmgrId.TABLESPACE)) {
+            return directories(MainData.of(record));
         } else if (manager.equals(RmgrId.RELATION_MAP)) {
             return List.of(Kind.RELATION_MAP.of(oid(main, 0)));
         } else if (manager.equals(RmgrId.TDE)) {
             return keys(record);
+        } else if (manager.equals(RmgrId.STORAGE) && record.operation() == CREATE_FILE && main.limit() >= 12) {
+            return List.of(Kind.RELATION.of(oid(main, 4), oid(main, 8)));
+        } else if (manager.equals(RmgrId.CLOG)) {
+            return List.of(
+                    record.operation() == NEW_XACT_PAGE
+                            ? newPage(Kind.XACT_SEGMENT, main)
+                            : Kind.XACT_TRUNCATION.any());
         }
-        return switch (manager.number()) {
-            case STORAGE ->
-                record.operation() == CREATE_FILE && main.limit() >= 12
-                        ? List.of(Kind.RELATION.of(oid(main, 4), oid(main, 8)))
-                        : List.of();
-            case CLOG ->
-                List.of(record.operation() == 0 ? newPage(Kind.XACT_SEGMENT, main) : Kind.XACT_TRUNCATION.any());
-            case MULTIXACT ->
-                switch (record.operation()) {
-                    case 0x00 -> List.of(newPage(Kind.OFFSETS_SEGMENT, main));
-                    case 0x10 -> List.of(newPage(Kind.MEMBERS_SEGMENT, main));
-                    case 0x30 -> List.of(Kind.MULTIXACT_TRUNCATION.any());
-                    default -> List.of();
-                };
+        return manager.equals(RmgrId.MULTIXACT) ? multixacts(record.operation(), main) : List.of();
+    }
+
+    private static List<ReplayedChange> directories(MainData data) {
+        if (data instanceof ObjectData.CreateDatabase created) {
+            return List.of(Kind.DATABASE.of(created.database()));
+        } else if (data instanceof ObjectData.DropDatabase dropped) {
+            return List.of(Kind.DATABASE.of(dropped.database()));
+        } else if (data instanceof ObjectData.CreateTablespace created) {
+            return List.of(Kind.TABLESPACE.of(created.tablespace()));
+        } else if (data instanceof ObjectData.DropTablespace dropped) {
+            return List.of(Kind.TABLESPACE.of(dropped.tablespace()));
+        }
+        return List.of();
+    }
+
+    private static List<ReplayedChange> multixacts(int operation, ByteBuffer main) {
+        return switch (operation) {
+            case NEW_OFFSETS_PAGE -> List.of(newPage(Kind.OFFSETS_SEGMENT, main));
+            case NEW_MEMBERS_PAGE -> List.of(newPage(Kind.MEMBERS_SEGMENT, main));
+            case TRUNCATE_MULTIXACT -> List.of(Kind.MULTIXACT_TRUNCATION.any());
             default -> List.of();
         };
     }
