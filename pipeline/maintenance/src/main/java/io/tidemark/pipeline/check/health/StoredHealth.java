@@ -2,7 +2,6 @@ package io.tidemark.pipeline.check.health;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.damage.NeededWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -29,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Judges the objects of all systems in one repository: damage, gaps in the past, and WAL that was written twice. */
 record StoredHealth(Observation.Repository repository, Outlook outlook, Findings found) {
+    private static final String AFTER_DAMAGE =
+            "take a new backup now (`tidemark backup`). `tidemark verify` says what is affected, and with --repair it takes intact objects from another repository";
+
     private static final String BRANCHES =
             "a server was set back in time, for example by a snapshot of its machine, or two servers archive one timeline. Find out which branch has the right rows: `tidemark restore --dry-run` shows both branches, and restores either one, whole, with --branch. A"
                     + " server whose WAL is refused archives again once it is promoted to a new timeline; then take a backup of it."
@@ -60,8 +62,9 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
     }
 
     private void judgeDamage(Inventory system) {
+        List<KnownDamage.Finding> findings = system.damage().findings();
         List<String> all = Stream.concat(
-                        system.damage().findings().stream().map(Object::toString),
+                        findings.stream().map(Object::toString),
                         system.backups().stream()
                                 .filter(backup -> backup.state() == State.UNREADABLE)
                                 .map(backup -> "backup " + backup.label() + " has a manifest that cannot be decrypted: "
@@ -75,13 +78,7 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                             + (all.size() == 1
                                     ? ""
                                     : "; and " + (all.size() - 1) + " more objects are corrupt or missing"),
-                    system.damage().findings().stream()
-                            .limit(1)
-                            .filter(first -> first.damage().kind() == Damage.Kind.INCOMPLETE)
-                            .map(KnownDamage.Finding::wayOutOfIncomplete)
-                            .findFirst()
-                            .orElse(
-                                    "take a new backup now (`tidemark backup`). `tidemark verify` says what is affected, and with --repair it takes intact objects from another repository"));
+                    findings.isEmpty() ? AFTER_DAMAGE : findings.get(0).wayOut(AFTER_DAMAGE));
         }
     }
 

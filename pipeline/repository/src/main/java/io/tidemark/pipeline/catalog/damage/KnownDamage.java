@@ -30,10 +30,16 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
 
     /** @param backups those that cannot be restored because of it */
     public record Finding(Damage damage, List<BackupLabel> backups) {
-        /** Returns what to do about a backup that lacks a part of its cluster. No repair helps there. */
-        public String wayOutOfIncomplete() {
-            return "take a new backup now (`tidemark backup`). Then remove the incomplete one: "
-                    + ShownCommand.of("expire", backups.get(0));
+        /**
+         * Returns the hint for this finding. No repair helps a backup that lacks a part of its cluster, so that has a hint of its own.
+         *
+         * @param forDamagedObject the hint if an object is corrupt or missing
+         */
+        public String wayOut(String forDamagedObject) {
+            return damage.kind() == Damage.Kind.INCOMPLETE
+                    ? "take a new backup now (`tidemark backup`). Then remove the incomplete one: "
+                            + ShownCommand.of("expire", backups.get(0))
+                    : forDamagedObject;
         }
 
         @Override
@@ -93,6 +99,9 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
      * @param matters whether a backup is worth a finding
      */
     public KnownDamage and(Map<BackupLabel, Damage> incomplete, Predicate<BackupLabel> matters) {
+        if (incomplete.isEmpty()) {
+            return this;
+        }
         List<Finding> all = new ArrayList<>(findings);
         Map<BackupLabel, Damage> unusable = new HashMap<>(backups);
         incomplete.forEach((label, damage) -> {

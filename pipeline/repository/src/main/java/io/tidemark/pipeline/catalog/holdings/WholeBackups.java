@@ -33,13 +33,18 @@ public record WholeBackups(Inventory system, ClusterVerdicts verdicts) {
         return backups.stream().map(this::of).toList().stream().anyMatch(one -> one.incomplete() != null);
     }
 
-    /** Returns what backups lack: the newest ones, and all that were asked for. Only the first call makes requests. */
-    SortedMap<BackupLabel, Damage> incomplete() {
+    /** Judges the newest backups, so that {@link Inventory#damage()} needs no request for them later. Only the first call makes requests. */
+    public void judgeNewest() {
         if (!verdicts.hasNewest()) {
             system.totals();
             judgeNewestUnproven();
             verdicts.noteNewest();
         }
+    }
+
+    /** Returns what backups lack: the newest ones, and all that were asked for. */
+    SortedMap<BackupLabel, Damage> incomplete() {
+        judgeNewest();
         SortedMap<BackupLabel, Damage> all = verdicts.incomplete();
         all.keySet().retainAll(system.manifests().keySet());
         return all;

@@ -172,7 +172,7 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
         for (Inventory system : info.systems()) {
             notes.putAll(system.notes());
             system.totals();
-            system.damage();
+            system.whole().judgeNewest();
             packs.put(
                     system.system(),
                     system.headsWithPacks()

@@ -6,7 +6,6 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -190,10 +189,9 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
                                     ? "repository " + damaged.get(0) + " is"
                                     : "repositories " + String.join(", ", damaged) + " are")
                             + " damaged: " + first,
-                    first.damage().kind() == Damage.Kind.INCOMPLETE
-                            ? first.wayOutOfIncomplete()
-                            : "take a new backup now (`tidemark backup`): it stores again what was in the damaged packs. With a second"
-                                    + " repository, `tidemark verify --repair` fixes the old backups too");
+                    first.wayOut(
+                            "take a new backup now (`tidemark backup`): it stores again what was in the damaged packs. With a second"
+                                    + " repository, `tidemark verify --repair` fixes the old backups too"));
         }
         return Stream.concat(
                         all.stream().map(Verified::failure).filter(Objects::nonNull),
