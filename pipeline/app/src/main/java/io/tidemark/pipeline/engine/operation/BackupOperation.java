@@ -57,6 +57,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.function.Tuple2;
 
 /** Takes a base backup of one cluster into repositories that are open. */
 public final class BackupOperation {
@@ -321,20 +322,22 @@ public final class BackupOperation {
                         .toList())
                 .then();
         Mono<BackupResult> described = result.withPlainTables().share();
-        Finished all = await(alongside(
+        Tuple2<Upkeep, BackupResult> both = await(alongside(
                 together(marks, spares),
-                sequential(() -> maintain(result, books, described))
-                        .zipWith(described, (done, named) -> new Finished(named, done.expiry(), done.locks(), null))));
-        return new Finished(all.result(), all.expiry(), all.locks(), DamageWatch.lossOf(result, watches));
+                sequential(() -> maintain(result, books, described)).zipWith(described)));
+        Upkeep upkeep = both.getT1();
+        return new Finished(both.getT2(), upkeep.expiry(), upkeep.locks(), DamageWatch.lossOf(result, watches));
     }
 
-    private Finished maintain(BackupResult result, List<Bookkeeping> books, Mono<?> readBack) {
+    private record Upkeep(List<Expired> expiry, List<LockReport> locks) {}
+
+    private Upkeep maintain(BackupResult result, List<Bookkeeping> books, Mono<?> readBack) {
         List<Expired> expiry = options.afterwards() == Afterwards.EXPIRE ? expire(result, books, readBack) : List.of();
         List<LockReport> locks = books.stream()
                 .map(one -> LockExtension.run(one.repository(), one::current, site.clock()))
                 .toList();
         having(result, books).forEach(one -> one.finish(site));
-        return new Finished(result, expiry, locks, null);
+        return new Upkeep(expiry, locks);
     }
 
     private static Stream<Bookkeeping> having(BackupResult result, List<Bookkeeping> books) {
