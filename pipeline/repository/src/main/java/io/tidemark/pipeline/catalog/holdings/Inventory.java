@@ -4,7 +4,6 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.pipeline.control.Together.together;
-import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -16,7 +15,6 @@ import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.DamageRecords;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
 import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
@@ -35,24 +33,19 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
-import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.spans.StreamedWal;
-import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.StoredObject;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
@@ -67,32 +60,12 @@ import reactor.core.publisher.Flux;
  * problem. Memory grows with backups, timelines and gaps, and not with segments. Only {@link #headsWithPacks} keeps packs.
  */
 public final class Inventory {
-    /** The largest number of timelines or backups, which limits the memory. No cluster has so many. */
-    private static final int MOST_ENTRIES = 100_000;
-
     private final SealedObjects objects;
     private final SystemIdentifier system;
-    private final String where;
-    private final ReadOnce<Optional<WalSegmentSize>> size = new ReadOnce<>(this::readSegmentSize);
-    private final ReadOnce<StoredWal> wal = new ReadOnce<>(this::listWal);
-    private final ReadOnce<ExpiredWal> expiredWal = new ReadOnce<>(this::readExpiredWal);
+    private final BoundedListing listing;
+    private final WalHoldings wal;
+    private final BackupHoldings backups;
     private final ReadOnce<TimelineMarks> marks = new ReadOnce<>(this::readMarks);
-    private final ReadOnce<List<Timeline>> timelines = new ReadOnce<>(this::countTimelines);
-    private final ReadOnce<StoredBackups> labels = new ReadOnce<>(this::listBackups);
-    private final ReadOnce<RemovalMarks> removals = new ReadOnce<>(() -> RemovalMarks.of(objects(), system()));
-    private final ReadOnce<SortedMap<BackupLabel, Removal>> manifests =
-            new ReadOnce<>(() -> labels.get().readRemovals(removals.get()));
-    private final ReadOnce<BackupHeads> packs =
-            new ReadOnce<>(() -> labels.get().readHeads(objects(), BackupHeads.Depth.PACKS));
-    private final ReadOnce<BackupHeads> heads = new ReadOnce<>(
-            () -> packs.value != null ? packs.value : labels.get().readHeads(objects(), BackupHeads.Depth.HEADERS));
-    private final ReadOnce<List<Backup>> backups =
-            new ReadOnce<>(() -> labels.get().readBackups(removals.get(), heads()));
-    private final ReadOnce<StoredRivals> rivals = new ReadOnce<>(this::listRivals);
-    private final ReadOnce<List<RivalWal>> rivalWal = new ReadOnce<>(this::readRivalWal);
-
-    private final ReadOnce<Map<BackupLabel, BackupHeads.Totals>> totals =
-            new ReadOnce<>(() -> heads().totals(objects(), completeLabels()));
     private final ReadOnce<KnownDamage> damage = new ReadOnce<>(this::readDamage);
     private ClusterVerdicts verdicts = new ClusterVerdicts();
 
@@ -107,7 +80,9 @@ public final class Inventory {
     private Inventory(SealedObjects objects, SystemIdentifier system, String where) {
         this.objects = objects;
         this.system = system;
-        this.where = where;
+        this.listing = new BoundedListing(objects, where);
+        this.wal = new WalHoldings(objects, system, listing);
+        this.backups = new BackupHoldings(objects, system, listing);
     }
 
     /**
@@ -125,7 +100,7 @@ public final class Inventory {
                         .ifPresent(system -> systems.computeIfAbsent(system, any -> empty(objects, system))
                                 .add(name, object, others)))));
         for (Inventory inventory : systems.values()) {
-            inventory.wal.get().countStreamed(new StreamedSegments(objects, inventory.system), inventory::segmentSize);
+            inventory.wal.countStreamed();
             awaitDone(together(
                     sequential(inventory::expiredWal), sequential(inventory::marks), sequential(inventory::manifests)));
             inventory.recordedDamage();
@@ -140,17 +115,18 @@ public final class Inventory {
 
     private static Inventory empty(SealedObjects objects, SystemIdentifier system) {
         Inventory inventory = new Inventory(objects, system);
-        inventory.wal.value = new StoredWal();
-        inventory.labels.value = new StoredBackups(system);
+        inventory.wal.beginListing();
+        inventory.backups.beginListing();
         inventory.marks.value = TimelineMarks.NONE;
         inventory.damage.value = KnownDamage.NONE;
         return inventory;
     }
 
     private void add(CatalogName name, StoredObject object, BiConsumer<SystemIdentifier, CatalogName> others) {
-        wal.get().add(name, object);
-        labels.get().add(name, object);
-        requireFew(Math.max(wal.get().timelineCount(), labels.get().count()));
+        wal.listed().add(name, object);
+        backups.listed().add(name, object);
+        listing.requireFew(
+                Math.max(wal.listed().timelineCount(), backups.listed().count()));
         if (name instanceof TimelineMark) {
             // Only a system that has marks is asked for them.
             marks.value = null;
@@ -165,20 +141,12 @@ public final class Inventory {
 
     /** Returns an inventory that knows what this one has read, and reads the rest from a repository that was opened again. */
     public Inventory through(SealedObjects other) {
-        Inventory same = new Inventory(other, system, where);
-        same.size.value = size.value;
-        same.wal.value = wal.value;
-        same.expiredWal.value = expiredWal.value;
+        Inventory same = new Inventory(other, system, listing.where());
+        same.wal.takeOver(wal);
+        same.backups.takeOver(backups);
         same.marks.value = marks.value;
-        same.labels.value = labels.value;
-        same.manifests.value = manifests.value;
-        same.packs.value = packs.value;
-        same.heads.value = heads.value;
-        same.backups.value = backups.value;
         same.damage.value = damage.value;
         same.verdicts = verdicts;
-        same.rivals.value = rivals.value;
-        same.rivalWal.value = rivalWal.value;
         return same;
     }
 
@@ -190,7 +158,7 @@ public final class Inventory {
             StreamedWal streamed,
             WalSegmentSize segmentSize) {
         Inventory later = through(other);
-        later.wal.value = wal.get().with(archived.names(segmentSize), mayBePartial.names(segmentSize), streamed);
+        later.wal.replace(wal.listed().with(archived.names(segmentSize), mayBePartial.names(segmentSize), streamed));
         return later;
     }
 
@@ -204,90 +172,55 @@ public final class Inventory {
 
     /** Returns the size that the first segments state; null if there are none, or they cannot be read. */
     public @Nullable WalSegmentSize segmentSize() {
-        return size.get().orElse(null);
-    }
-
-    private Optional<WalSegmentSize> readSegmentSize() {
-        return StoredWal.readSegmentSize(objects, system);
+        return wal.segmentSize();
     }
 
     /** Returns the segments that are stored in any form. A caller that wants to change them makes a copy. */
     public SegmentRuns segments() {
-        return wal.get().all;
+        return wal.listed().all;
     }
 
     /** Does the same without the segments that are stored only under pg_tde's encryption. */
     public SegmentRuns normalSegments() {
-        return wal.get().normal;
+        return wal.listed().normal;
     }
 
     /** Returns the segments to which any object belongs, also a partial segment or a backup history file. */
     public SegmentRuns namedSegments() {
-        return wal.get().named;
+        return wal.listed().named;
     }
 
     /** Returns the segments that may be archived only as {@code .partial} files. */
     public SegmentRuns mayBePartial() {
-        return wal.get().mayBePartial;
+        return wal.listed().mayBePartial;
     }
 
     /** Returns the decrypted {@code .partial} files of which neither their own timeline nor a later one has a complete segment. */
     public List<CatalogName> lastPartials() {
-        return wal.get().lastPartials();
-    }
-
-    private StoredWal listWal() {
-        StoredWal listed = new StoredWal();
-        // Pieces are deleted after their segment was archived, so in this order no WAL is missed.
-        listed.listStreamed(new StreamedSegments(objects, system));
-        list(ObjectNames.walPrefix(system), listed::timelineCount, (name, object) -> listed.add(name, object));
-        listed.countStreamed(new StreamedSegments(objects, system), this::segmentSize);
-        return listed;
+        return wal.listed().lastPartials();
     }
 
     /** Returns what the streamed pieces hold. {@link #segments} has only the segments that they cover completely. */
     public StreamedWal streamed() {
-        return wal.get().streamed;
-    }
-
-    private void requireFew(int entries) {
-        if (entries > MOST_ENTRIES) {
-            throw new IntegrityFailed(where + " has more than " + MOST_ENTRIES + " timelines or backups");
-        }
-    }
-
-    private void list(String prefix, IntSupplier entries, BiConsumer<CatalogName, StoredObject> add) {
-        awaitDone(objects.list(prefix)
-                .doOnNext(object -> ObjectNames.parse(object.name()).ifPresent(name -> {
-                    requireFew(entries.getAsInt());
-                    add.accept(name, object);
-                })));
+        return wal.listed().streamed;
     }
 
     /** Returns the notes of the complete backups that have one. */
     public Map<BackupLabel, String> notes() {
-        return heads().notes(objects, completeLabels());
+        return backups.notes();
     }
 
     public Map<BackupLabel, BackupHeads.Totals> totals() {
-        return totals.get();
+        return backups.totals();
     }
 
     public long badBlocks(BackupLabel label) {
         return totals().getOrDefault(label, new BackupHeads.Totals(0, 0)).badBlocks();
     }
 
-    private List<BackupLabel> completeLabels() {
-        return completeBackups().stream().map(Header::label).toList();
-    }
-
     /** Returns the WAL that was removed on purpose. If a part of it is in the repository, somebody may have brought it back. */
     public ExpiredWal expiredWal() {
-        return expiredWal.get();
-    }
-
-    private ExpiredWal readExpiredWal() {
-        return await(WalLedger.of(objects, system));
+        return wal.expired();
     }
 
     /** Returns what this repository says about abandoned timelines. */
@@ -301,13 +234,7 @@ public final class Inventory {
 
     /** Returns the numbers and the gaps of each timeline that has objects, ascending. */
     public List<Timeline> timelines() {
-        return timelines.get();
-    }
-
-    private List<Timeline> countTimelines() {
-        WalSegmentSize known = segmentSize();
-        ExpiredWal expired = expiredWal();
-        return List.copyOf(wal.get().timelines(known, expired));
+        return wal.timelines();
     }
 
     /** Returns the newest segment of all timelines; null if there is no WAL. */
@@ -320,7 +247,7 @@ public final class Inventory {
 
     /** Returns the timelines that have a history file. */
     public SortedSet<TimelineId> histories() {
-        return Collections.unmodifiableSortedSet(wal.get().histories);
+        return Collections.unmodifiableSortedSet(wal.listed().histories);
     }
 
     /**
@@ -329,23 +256,17 @@ public final class Inventory {
      * @param leftOut is asked in the order of the timelines whether a failure only leaves this file out. Otherwise the failure is thrown
      */
     public Map<TimelineId, StoredHistory> readHistories(BiPredicate<TimelineId, Throwable> leftOut) {
-        return wal.get().readHistories(objects, system, leftOut);
-    }
-
-    private StoredBackups listBackups() {
-        StoredBackups listed = new StoredBackups(system);
-        list(ObjectNames.backupPrefix(system), listed::count, listed::add);
-        return listed;
+        return wal.listed().readHistories(objects, system, leftOut);
     }
 
     /** Returns headers and captures of all manifests. */
     public BackupHeads heads() {
-        return heads.get();
+        return backups.heads();
     }
 
     /** Does the same with their packs. A caller that needs both asks for this first. */
     public BackupHeads headsWithPacks() {
-        return packs.get();
+        return backups.headsWithPacks();
     }
 
     /** Whether nothing is left of the system's backups and WAL, or nothing is stored yet. */
@@ -357,7 +278,7 @@ public final class Inventory {
 
     /** Returns the backups that have a manifest and were not removed. One that has a tombstone has expired, but is still complete. Opens no manifest. */
     public SortedMap<BackupLabel, Removal> manifests() {
-        return manifests.get();
+        return backups.manifests();
     }
 
     /** Returns those of {@link #manifests} that have not expired, ascending. */
@@ -370,7 +291,7 @@ public final class Inventory {
 
     /** Returns every label that has objects, ascending, with the state of its backup.  */
     public List<Backup> backups() {
-        return backups.get();
+        return backups.all();
     }
 
     /**
@@ -378,20 +299,12 @@ public final class Inventory {
      * first, by timeline and WAL position, because clocks may be wrong.
      */
     public List<Header> keptBackups() {
-        return backups().stream()
-                .filter(Backup::isKept)
-                .map(backup -> requireNonNull(backup.header()))
-                .sorted(Comparator.comparing(Header::timeline)
-                        .thenComparing(header -> header.start().lsn())
-                        .thenComparing(Header::label)
-                        .reversed())
-                .toList();
+        return backups.kept();
     }
 
     /** Returns {@link #keptBackups} sooner: it reads the marks while it reads the manifests. */
     public List<Header> readKeptBackups() {
-        labels.get();
-        awaitDone(together(sequential(removals::get), sequential(this::heads)));
+        backups.readHeadsAndMarks();
         return keptBackups();
     }
 
@@ -400,7 +313,7 @@ public final class Inventory {
         return new WholeBackups(this, verdicts);
     }
 
-    /** Returns the recorded damage, and the backups that {@link WholeBackups#incomplete} knows. */
+    /** Returns the recorded damage, and the backups that {@link WholeBackups#incomplete} knows. A later call may know more of them. */
     public KnownDamage damage() {
         return recordedDamage().and(whole().incomplete(), unexpired()::contains);
     }
@@ -426,22 +339,12 @@ public final class Inventory {
 
     /** Returns the number of files that came with other content than the stored ones. */
     public long rivals() {
-        return rivals.get().files();
-    }
-
-    private StoredRivals listRivals() {
-        StoredRivals listed = new StoredRivals();
-        awaitDone(objects.names(ObjectNames.rivalPrefix(system)).doOnNext(listed::add));
-        return listed;
+        return wal.rivals();
     }
 
     /** Returns the WAL segments among those files, by timeline. */
     public List<RivalWal> rivalWal() {
-        return rivalWal.get();
-    }
-
-    private List<RivalWal> readRivalWal() {
-        return List.copyOf(rivals.get().read(objects, system, normalSegments()));
+        return wal.rivalWal();
     }
 
     /** Adds at most so many directories of WAL to the index, and returns how many it has added. */
@@ -463,14 +366,11 @@ public final class Inventory {
                 objects,
                 reader,
                 segmentSize,
-                new ListedWal(segments(), mayBePartial(), streamed(), wal.get().versions));
+                new ListedWal(segments(), mayBePartial(), streamed(), wal.listed().versions));
     }
 
     /** Returns the complete backups, also those that have expired and are not deleted yet. */
     public List<Header> completeBackups() {
-        return backups().stream()
-                .filter(backup -> backup.state() == RootInfo.State.COMPLETE)
-                .map(backup -> requireNonNull(backup.header()))
-                .toList();
+        return backups.complete();
     }
 }
