@@ -2,13 +2,10 @@ package io.tidemark.pipeline.restore.files;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.tde.EncryptedFiles;
@@ -53,7 +50,6 @@ public final class ManifestSurvey {
     private final SortedSet<WalSegmentName> ownWal = new TreeSet<>();
     private final Set<FilePath> ownHistories = new HashSet<>();
     private final List<FilePath> leftOut = new ArrayList<>();
-    private final List<String> damaged = new ArrayList<>();
     private final List<ManifestLine.StoredFile> configuration = new ArrayList<>();
     private final Set<FilePath> configurationNames = new HashSet<>();
     private final Map<String, ManifestLine.StoredFile> shared = new HashMap<>();
@@ -62,15 +58,10 @@ public final class ManifestSurvey {
     /** pg_tde's files in a backup without captures: it was loaded, and had no principal key yet. */
     private final List<ManifestLine.StoredFile> uncaptured = new ArrayList<>();
 
-    private final Set<RelFileLocator> unlogged = new HashSet<>();
+    private final FileCounts counts = new FileCounts();
     private final Set<FilePath> notWanted = new HashSet<>();
     private ManifestLine.@Nullable StoredFile storedConfiguration;
     private int entriesAtTop;
-    private long files;
-    private long bytes;
-    private final Map<Long, Long> bytesOfDatabases = new HashMap<>();
-    private long steps;
-    private long badBlocks;
     private boolean control;
     private boolean version;
     private boolean autoConf;
@@ -157,7 +148,7 @@ public final class ManifestSurvey {
 
     /** The files in which the backup found damaged pages, with the block numbers; the first few. */
     public List<String> damaged() {
-        return damaged;
+        return counts.damaged();
     }
 
     /** The configuration files in the data directory. Settings in later files override those in earlier ones. */
@@ -196,7 +187,7 @@ public final class ManifestSurvey {
 
     /** The unlogged relations, with their indexes; the first few thousand. */
     public Set<RelFileLocator> unlogged() {
-        return unlogged;
+        return counts.unlogged();
     }
 
     public boolean hasAutoConf() {
@@ -204,33 +195,30 @@ public final class ManifestSurvey {
     }
 
     public long badBlocks() {
-        return badBlocks;
+        return counts.badBlocks();
     }
 
     public long files() {
-        return files;
+        return counts.files();
     }
 
     public long bytes() {
-        return bytes;
+        return counts.bytes();
     }
 
     /** Whether the backup has files of a database's tables. */
     public boolean hasFilesOf(long database) {
-        return bytesOfDatabases.containsKey(database);
+        return counts.hasFilesOf(database);
     }
 
     /** Returns how much room the files take if some databases come back without their data. */
     public long bytesOnDisk(Set<Long> emptyDatabases) {
-        return bytes
-                - emptyDatabases.stream()
-                        .mapToLong(database -> bytesOfDatabases.getOrDefault(database, 0L))
-                        .sum();
+        return counts.bytesOnDisk(emptyDatabases);
     }
 
     /** The number of steps for the progress: one for each small file, and one for each chunk of a large file. */
     public long steps() {
-        return steps;
+        return counts.steps();
     }
 
     private void accept(ManifestLine line) {
@@ -274,9 +262,7 @@ public final class ManifestSurvey {
     public void leaveOut(ManifestLine.StoredFile file) {
         if (notWanted.add(file.path())) {
             count(file.path(), -1);
-            files--;
-            bytes -= file.size();
-            steps--;
+            counts.removeSmall(file);
         }
     }
 
@@ -366,26 +352,10 @@ public final class ManifestSurvey {
         if (file.path().isDirectlyBelow(GLOBAL) && shared.size() < MAX_SHARED) {
             shared.put(file.path().name(), file);
         }
-        files++;
-        bytes += file.size();
-        RelationSegment relation = file.relation();
-        if (relation != null) {
-            bytesOfDatabases.merge(relation.locator().database(), file.size(), Long::sum);
-            if (relation.fork() == ForkNumber.INIT && unlogged.size() < MAX_SHARED) {
-                unlogged.add(relation.locator());
-            }
-        }
-        steps += Math.max(1, (file.size() + ChunkReference.MAX_CHUNK_BYTES - 1) / ChunkReference.MAX_CHUNK_BYTES);
+        counts.add(file);
         control |= file.path().equals(CONTROL);
         autoConf |= file.path().equals(RestoredPaths.AUTO_CONF);
         version |= file.path().equals(VERSION);
-        if (file.checksums().badBlocks() > 0) {
-            badBlocks += file.checksums().badBlocks();
-            if (damaged.size() < MAX_NAMED) {
-                damaged.add(file.path() + " "
-                        + RestoredPaths.blocks(file.checksums().bad()));
-            }
-        }
         if (file.path().isDirectlyBelow(RestoredPaths.WAL) && file.path().name().endsWith(".history")) {
             ownHistories.add(file.path());
         }
