@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,14 +65,16 @@ public record GapReport(
                 .map(gap -> new LogSpan(gap.first(), gap.last()))
                 .toList();
         List<List<WalGap>> paths = ArchivedPath.all(log, system).stream()
-                .map(path -> WalReach.missing(
-                                TimelinePath.of(path.history()),
-                                path.spans(),
-                                path.own(),
-                                lost,
-                                system.expiredWal(),
-                                path.size())
-                        .stream()
+                .map(path -> Stream.concat(
+                                WalReach.missing(
+                                        TimelinePath.of(path.history()),
+                                        path.spans(),
+                                        path.own(),
+                                        lost,
+                                        system.expiredWal(),
+                                        path.size())
+                                        .stream(),
+                                unusablePartial(path, system).stream())
                         .map(gap -> WalGap.of(gap, path, log, system, damage))
                         .toList())
                 .toList();
@@ -93,5 +97,26 @@ public record GapReport(
                         .filter(gap -> gap.lost() != null && gap.after() == null)
                         .findFirst()
                         .orElse(null));
+    }
+
+    /**
+     * Returns the segment at the end of a path if only a {@code .partial} file has it, and a recovery cannot use that file. The file is damaged, or its
+     * history file is missing. Once a later timeline has a backup, the newest moment does not depend on the file.
+     */
+    private static Optional<LogSpan> unusablePartial(ArchivedPath path, Inventory system) {
+        WalSegmentName last = path.spans().get(path.spans().size() - 1).last();
+        return system.mayBePartial()
+                .extent(path.timeline())
+                .map(LogSpan::last)
+                .filter(partial -> partial.compareTo(last) >= 0)
+                .filter(partial -> system.keptBackups().stream()
+                        .noneMatch(backup -> backup.timeline().compareTo(path.timeline()) > 0))
+                .filter(partial -> new RecoveryReader(system)
+                        .model(path.size())
+                        .timelines()
+                        .wal()
+                        .broken()
+                        .contains(partial))
+                .map(partial -> new LogSpan(partial, partial));
     }
 }

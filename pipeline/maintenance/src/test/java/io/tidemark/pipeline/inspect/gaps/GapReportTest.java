@@ -142,6 +142,31 @@ final class GapReportTest {
         assertThat(report.blocking()).isEqualTo(report.gaps().get(0));
     }
 
+    /** The promoted server was lost before its first segment, so only the file had the last commits. */
+    @Test
+    void damagedPartialFile_isAGap_untilTheNewTimelineHasItsSegment() {
+        fixture.segments(2, 3);
+        fixture.backup();
+        fixture.put(
+                ObjectNames.history(Fixture.SYSTEM, new TimelineId(2)),
+                Facts.HISTORY,
+                "1\t0/4000100\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8));
+        assertThat(report().gaps()).isEmpty();
+        fixture.store.plant(
+                ObjectNames.partial(Fixture.SYSTEM, Fixture.segment(4), "0123456789abcdef")
+                        .value(),
+                new byte[500]);
+
+        GapReport report = report();
+
+        assertThat(report.gaps()).extracting(WalGap::first).containsExactly(Fixture.segment(4));
+        assertThat(report.blocking()).isEqualTo(report.gaps().get(0));
+
+        fixture.put(ObjectNames.segment(Fixture.SYSTEM, second(4)), Facts.WAL, new byte[] {4});
+
+        assertThat(report().gaps()).isEmpty();
+    }
+
     /** A restore would ask for segments 5 and 6 of timeline 2. Timeline 3 never had files with these numbers. */
     @Test
     void timelineWithoutAnyWal_isNamedAsARestoreWouldNameIt() {
