@@ -185,7 +185,7 @@ final class Restores {
         goOn(target, wal);
     }
 
-    /** The test cannot take away a {@code pg_wal} that has a disk of its own. */
+    /** Returns false if {@code pg_wal} is mounted or linked, because the test cannot take that disk away. */
     static boolean mayLoseHost(History history) {
         return !history.production().hasMountedWal() && history.layout().wal() != Layout.Wal.LINKED;
     }

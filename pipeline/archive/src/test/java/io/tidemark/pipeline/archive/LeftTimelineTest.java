@@ -102,7 +102,7 @@ final class LeftTimelineTest {
         assertThat(read(store.names().get(0))).isEqualTo(content);
     }
 
-    /** No record of this file can be replayed. {@link PartialFetchTest} has files whose records can. */
+    /** This file has no record that can be replayed. {@link PartialFetchTest} covers files that have such records. */
     @Test
     void archiveGet_ofALastSegmentWhosePartialFileHasNoRecord_isAbsent() throws IOException {
         bench.offer("00000002.history", LEFT_INSIDE);

@@ -104,7 +104,10 @@ final class ExpiryPlan {
         return new RetentionProof(policy, known.all(), known.lines(), models, this::isIntact);
     }
 
-    /** Returns the proof that takes each backup for a whole cluster. What it keeps stays too, so no verdict makes a backup go earlier. */
+    /**
+     * Returns a proof that assumes that every backup holds a whole cluster. Expiry also keeps all that this proof keeps. So when a backup turns out to be
+     * incomplete, no backup is removed earlier than it would have been otherwise.
+     */
     private RetentionProof trustingProof() {
         return new RetentionProof(
                 policy,

@@ -75,7 +75,7 @@ public record ClusterProof(SealedObjects objects, Header backup, Flux<ManifestLi
         return parts.stream().map(MissingPart::path).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Leaves out what is in a missing directory. */
+    /** Returns the paths of the parts. If a whole directory is missing, the list names only the directory, and not the files in it. */
     private static List<String> topmost(Collection<MissingPart> parts) {
         Set<String> paths = paths(parts);
         return paths.stream().filter(path -> !isBelow(path, paths)).toList();
