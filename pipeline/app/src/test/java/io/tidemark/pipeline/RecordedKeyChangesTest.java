@@ -38,6 +38,9 @@ final class RecordedKeyChangesTest {
     private RecordedCluster cluster;
     private Path copy;
 
+    /** The directory of t2 as the backup has read it: the recorded files, and the catalogs that {@link RecordedCluster#at} adds. */
+    private Path backedUpT2;
+
     @BeforeEach
     void archive() throws IOException {
         cluster = new RecordedCluster(directory);
@@ -46,6 +49,7 @@ final class RecordedKeyChangesTest {
             write(directory.resolve(ring + ".per"), file("tenants-rings/" + ring + ".per"));
         }
         cluster.at("tenants").backup();
+        backedUpT2 = Files.move(cluster.data.resolve("base/" + T2), directory.resolve("backed-up-t2"));
         cluster.at("tenants-later");
         for (char digit : "ABC".toCharArray()) {
             write(cluster.data.resolve("pg_wal/" + segment(digit)), file("tenants-wal/" + segment(digit)));
@@ -155,7 +159,7 @@ final class RecordedKeyChangesTest {
         assertThat(keyOf(T2 + "_keys")).endsWith(" in copy.keyring");
         assertThat(keyOf(T1 + "_keys")).isEqualTo("mine in t1.per");
         assertThat(keyOf("wal_keys")).isEqualTo("first in first.per");
-        assertThat(copy.resolve("base/" + T2)).satisfies(restored -> assertSameFiles(restored, "tenants/base/" + T2));
+        assertSameFiles(copy.resolve("base/" + T2), backedUpT2);
         assertThat(fetched('A').equals(recorded('A')))
                 .as("t2's rotation is replayed")
                 .isFalse();
@@ -164,11 +168,16 @@ final class RecordedKeyChangesTest {
                 .isTrue();
     }
 
-    private static void assertSameFiles(Path restored, String recorded) throws IOException {
-        try (Stream<Path> files = Files.list(restored)) {
-            assertThat(files)
-                    .hasSizeGreaterThan(2)
-                    .allSatisfy(one -> assertThat(one).hasBinaryContent(file(recorded + "/" + one.getFileName())));
+    private static void assertSameFiles(Path restored, Path original) throws IOException {
+        assertThat(names(restored)).hasSizeGreaterThan(2).isEqualTo(names(original));
+        for (Path name : names(restored)) {
+            assertThat(restored.resolve(name)).hasSameBinaryContentAs(original.resolve(name));
+        }
+    }
+
+    private static List<Path> names(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(Path::getFileName).sorted().toList();
         }
     }
 
