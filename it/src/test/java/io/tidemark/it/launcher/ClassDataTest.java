@@ -91,6 +91,8 @@ final class ClassDataTest {
                 .getParent()
                 .getParent();
         Files.write(training.resolve("box.key"), new byte[32]);
+        // The launcher restores nothing, so this script has nothing to add.
+        Files.createFile(training.resolve("fill-in"));
         lib = Files.createDirectories(home.resolve("lib"));
         Files.writeString(lib.resolve("tidemark-17.0.1.jsa"), "old\n");
         return Launch.of(script, training.toString(), s3.toString());
