@@ -222,8 +222,7 @@ public final class Cluster {
         return value(() -> Status.read(new InfoOperation(site, settings, repositories()), hints));
     }
 
-    /** Reactor's {@code single()} would call its source empty if the value arrives after a cancellation. */
     private <T> Mono<T> value(Supplier<T> steps) {
-        return Mono.fromDirect(running.<T>run(hints, result -> result.next(steps.get())));
+        return running.value(hints, steps);
     }
 }

@@ -7,10 +7,12 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.ClusterHints;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** Runs each operation of one {@link Tidemark} on a thread of its own, and cancels them when that is closed. */
@@ -42,6 +44,15 @@ final class RunningOperations {
                 .onErrorMap(Exception.class, failure -> TidemarkFailure.of(failure, hints))
                 .publishOn(signals, 1)
                 .contextWrite(Await::ignoringLateFailures);
+    }
+
+    /**
+     * Runs an operation that has one result. The subscriber gets the result only after the operation has ended. So it may close Tidemark at once, and
+     * no error follows the result.
+     */
+    <T> Mono<T> value(ClusterHints hints, Supplier<T> steps) {
+        // Reactor's single() would call its source empty if the value arrives after a cancellation.
+        return this.<T>run(hints, result -> result.next(steps.get())).singleOrEmpty();
     }
 
     private <T> void start(FluxSink<T> sink, Consumer<Events<T>> steps) {
