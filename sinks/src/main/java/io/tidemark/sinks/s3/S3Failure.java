@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
@@ -295,6 +296,14 @@ final class S3Failure {
                     start + ": no credentials were found" + CredentialSource.whyNone(text)
                             + "\nHINT: the repository's s3.access-key and s3.secret-key, a profile in ~/.aws, the"
                             + " variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or an instance's role can provide them",
+                    error);
+        }
+        if (caused(error, XMLStreamException.class) != null) {
+            // The SDK fails on such a body before S3Proof sees the answer. Most web pages are not valid XML.
+            return new StoreUnavailable(
+                    start + ": the answer of " + host()
+                            + " is a web page or a broken XML document, so the result is unknown\nHINT: "
+                            + UnprovenAnswer.HINT,
                     error);
         }
         boolean proxied = proxy != null && (settings.endpoint() == null || proxy.serves(settings.endpoint()));

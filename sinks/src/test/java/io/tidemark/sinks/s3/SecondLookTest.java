@@ -92,6 +92,16 @@ final class SecondLookTest {
     }
 
     @Test
+    void webPageThatIsNoXml_failsWithAHintAtTheEndpoint() {
+        scripted.server.play(S3Fault.any().answersBody(200, "<!doctype html><html><body>Sign in<br></body></html>"));
+
+        assertThatThrownBy(uses::list)
+                .isInstanceOf(StoreUnavailable.class)
+                .hasMessageContaining("is a web page")
+                .hasMessageContaining("check the repository's endpoint");
+    }
+
+    @Test
     void listingInPlaceOfTheRules_meansThatTheStoreDoesNotShowThem() {
         scripted.server.play(S3Fault.any()
                 .answersBody(200, "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"));
