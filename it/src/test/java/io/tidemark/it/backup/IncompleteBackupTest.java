@@ -124,6 +124,17 @@ final class IncompleteBackupTest {
         assertThat(copy.resolve("base/5/PG_VERSION")).exists();
     }
 
+    @Test
+    void oldestBackup_staysForTheWindow_andTheRefusalSaysWhy() throws Exception {
+        String incomplete = oldBackup("base/1");
+        cluster.backup(server);
+
+        assertThat(cluster.fails(4, "verify", "--quick")).contains("stays until retention.window no longer needs it");
+        assertThat(cluster.fails(8, "expire", incomplete, "--set=cluster.prod.retention.window=14d"))
+                .contains("retention.window", "It is incomplete", "--allow-incomplete-backup");
+        assertThat(stored()).contains(incomplete);
+    }
+
     /** The same files are missing in an excerpt, which restores without the option. But this is the backup of a running server. */
     @Test
     void backupOfARunningServer_isNoExcerpt() throws Exception {

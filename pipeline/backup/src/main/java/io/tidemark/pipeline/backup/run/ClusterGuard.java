@@ -58,8 +58,9 @@ public final class ClusterGuard implements KnownKeyFiles {
             throw new IntegrityFailed(
                     "the backup lacks " + ClusterProof.text(missing)
                             + ", which its cluster needs: it was not published",
-                    "look at this in the data directory, where only pg_wal and tablespaces may be links. If it was away only for a while, as during"
-                            + " a filling, take the backup again. If it is lost, restore the server from an earlier backup");
+                    "check these paths in the data directory. A backup skips links, except pg_wal and those of tablespaces. If a path was"
+                            + " away only for a while, as during an instant recovery, take the backup again. If it is lost, restore the server"
+                            + " from an earlier backup");
         }
     }
 

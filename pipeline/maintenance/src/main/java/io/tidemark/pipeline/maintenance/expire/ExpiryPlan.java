@@ -166,12 +166,21 @@ final class ExpiryPlan {
                 .toList();
         Optional<String> doubt = known.production().problem();
         Optional<Objection> objection = doubt.isPresent() ? Optional.empty() : objection(unwanted.dated(), others);
-        Optional<String> reason = doubt.or(() -> objection.map(Objection::text));
+        Optional<String> reason = doubt.or(() -> objection.map(why -> reason(why, unwanted)));
         return new Verdict(
                 unwanted.dated(),
                 reason.isPresent(),
                 List.of(reason.orElse(Tombstone.BY_LABEL)),
                 objection.orElse(null));
+    }
+
+    /** Reports say that an incomplete backup cannot be restored, so the user must learn why the window still needs it. */
+    private static String reason(Objection why, CompleteBackup unwanted) {
+        return why == Objection.WINDOW_NEEDS_IT
+                        && unwanted.system().whole().of(unwanted.header()).incomplete() != null
+                ? why.text()
+                        + ". It is incomplete, but a restore with --allow-incomplete-backup still gets the data that it has"
+                : why.text();
     }
 
     /** Returns null if no backup is sound. Then all WAL stays. */

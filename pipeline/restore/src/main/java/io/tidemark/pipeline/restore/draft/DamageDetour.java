@@ -115,7 +115,7 @@ public record DamageDetour(RecoveryGoal goal, Draft draft) {
         if (incomplete != null) {
             throw new IntegrityFailed(
                     incomplete.why() + ", so it is restored only with " + ALLOW,
-                    "restore to an earlier target, or from another repository. To get the files that this backup has: "
+                    "`tidemark info` shows whether an earlier backup or another repository can take its place. To get the files that this backup has: "
                             + command.offer(List.of(new OwnCommand.Option(ALLOW, null))));
         }
     }
