@@ -104,7 +104,10 @@ final class ExpiryPlan {
         return new RetentionProof(policy, known.all(), known.lines(), models, this::isIntact);
     }
 
-    /** Returns the proof that takes each backup for a whole cluster. What it keeps stays too, so no verdict makes a backup go earlier. */
+    /**
+     * Returns a proof that assumes that every backup holds a whole cluster. Expiry also keeps all that this proof keeps. So when a backup turns out to be
+     * incomplete, no backup is removed earlier than it would have been otherwise.
+     */
     private RetentionProof trustingProof() {
         return new RetentionProof(
                 policy,
@@ -163,12 +166,21 @@ final class ExpiryPlan {
                 .toList();
         Optional<String> doubt = known.production().problem();
         Optional<Objection> objection = doubt.isPresent() ? Optional.empty() : objection(unwanted.dated(), others);
-        Optional<String> reason = doubt.or(() -> objection.map(Objection::text));
+        Optional<String> reason = doubt.or(() -> objection.map(why -> reason(why, unwanted)));
         return new Verdict(
                 unwanted.dated(),
                 reason.isPresent(),
                 List.of(reason.orElse(Tombstone.BY_LABEL)),
                 objection.orElse(null));
+    }
+
+    /** Reports say that an incomplete backup cannot be restored, so the user must learn why the window still needs it. */
+    private static String reason(Objection why, CompleteBackup unwanted) {
+        return why == Objection.WINDOW_NEEDS_IT
+                        && unwanted.system().whole().of(unwanted.header()).incomplete() != null
+                ? why.text()
+                        + ". It is incomplete, but a restore with --allow-incomplete-backup still gets the data that it has"
+                : why.text();
     }
 
     /** Returns null if no backup is sound. Then all WAL stays. */
