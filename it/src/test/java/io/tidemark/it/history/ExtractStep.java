@@ -1,6 +1,5 @@
 package io.tidemark.it.history;
 
-import java.sql.SQLException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -11,6 +10,7 @@ import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,25 +55,39 @@ final class ExtractStep {
     }
 
     /** Drops a table twice, and takes it out of the backup while the second drop is still in the server's pg_wal. */
-static void justAfterADrop(History history) throws IOException, SQLException {
-Backups.online(history);
-String table = history.production().newName("fresh");
-Map<Integer, String> rows = Map.of();
-for (int size : List.of(3, 40)) {
-Writes.create(history, table, "");
-Writes.transaction(history, table, size);
-history.archiveEverything();
-rows = history.ledger().contents().tables().get(table);
-history.commit(Writes.DROP + table, history.ledger().contents().withoutTable(table));
-}
-List<String> options = History.words(new Restores(history).keyOptions(), "--table", table, "--before", "drop table " + table, "--system-identifier", history.era().system(),
-"--timeline", Long.toString(CommitLedger.timeline(history.production().session())),
-"--set", "cluster.prod.connection=" + history.production().cluster().connection(history.production().server()));
-assertThat(extract(history, options).rows()).as("the rows before the second drop").isEqualTo(rows);
-history.archiveEverything();
-}
+    static void justAfterADrop(History history) throws IOException, SQLException {
+        Backups.online(history);
+        String table = history.production().newName("fresh");
+        Map<Integer, String> rows = Map.of();
+        for (int size : List.of(3, 40)) {
+            Writes.create(history, table, "");
+            Writes.transaction(history, table, size);
+            history.archiveEverything();
+            rows = history.ledger().contents().tables().get(table);
+            history.commit(Writes.DROP + table, history.ledger().contents().withoutTable(table));
+        }
+        List<String> options = History.words(
+                new Restores(history).keyOptions(),
+                "--table",
+                table,
+                "--before",
+                "drop table " + table,
+                "--system-identifier",
+                history.era().system(),
+                "--timeline",
+                Long.toString(CommitLedger.timeline(history.production().session())),
+                "--set",
+                "cluster.prod.connection="
+                        + history.production()
+                                .cluster()
+                                .connection(history.production().server()));
+        assertThat(extract(history, options).rows())
+                .as("the rows before the second drop")
+                .isEqualTo(rows);
+        history.archiveEverything();
+    }
 
-/** Lets pg_restore print the rows, because a load would change the history. */
+    /** Lets pg_restore print the rows, because a load would change the history. */
     private static Map<String, Map<Integer, String>> dumped(History history, List<String> options) throws IOException {
         Cluster cluster = history.production().cluster();
         Path clients = cluster.major() > NEWEST_OF_USUAL_CLIENTS && !cluster.isEncrypted()

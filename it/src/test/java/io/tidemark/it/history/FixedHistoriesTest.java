@@ -255,7 +255,9 @@ final class FixedHistoriesTest {
                     }
                     Standbys.loseNewPrimary(history);
                     new Restores(history).copy(Target.latest(history));
-                    ExtractStep.justAfterADrop(history); Backups.withoutAPart(history); Standbys.loseNewPrimary(history);
+                    ExtractStep.justAfterADrop(history);
+                    Backups.withoutAPart(history);
+                    Standbys.loseNewPrimary(history);
                 });
     }
 

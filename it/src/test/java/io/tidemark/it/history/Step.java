@@ -47,7 +47,7 @@ enum Step {
     REFRESH_STAGING(1, History::isHealthy, Refreshes::twice),
     REHEARSE(2, history -> true, RehearsalStep::run),
     RESCUE_AT_ONCE(2, history -> history.isHealthy() && !history.mayLackKeys(), ExtractStep::justAfterADrop),
-RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
+    RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
     LOSE_DATA_DISK(3, Restores::mayLoseDataDisk, history -> new Restores(history).afterLostDataDisk());
 
     /** What a step does. It fails if Tidemark breaks a rule. */

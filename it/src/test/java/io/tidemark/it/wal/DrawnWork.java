@@ -136,9 +136,13 @@ final class DrawnWork {
         String statement = statements.maintenance(table.name(), parent(outside(), table));
         note(statement);
         // VACUUM can also wait for an open transaction in ways that lock_timeout does not end.
-outside().run("SET statement_timeout = '3s'");
-try { outside().run(statement); } catch (SQLException refused) { note("refused: " + refused.getSQLState()); }
-outside().run("RESET statement_timeout");
+        outside().run("SET statement_timeout = '3s'");
+        try {
+            outside().run(statement);
+        } catch (SQLException refused) {
+            note("refused: " + refused.getSQLState());
+        }
+        outside().run("RESET statement_timeout");
     }
 
     private String parent(DrawnSession session, Table table) throws SQLException {

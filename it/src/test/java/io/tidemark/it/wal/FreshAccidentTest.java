@@ -1,23 +1,24 @@
 package io.tidemark.it.wal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.it.cluster.Cluster;
-import java.sql.Connection;
-import java.time.Duration;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
+import io.tidemark.it.cluster.Standby;
+import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
-import io.tidemark.it.cluster.Standby;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import io.tidemark.it.cluster.TestEnvironment;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The accident is still in the server's {@code pg_wal}, and the archive has an older statement of the same kind. */
 @ExtendWith(TestEnvironment.Provided.class)
@@ -49,19 +50,40 @@ final class FreshAccidentTest {
                 // The configured connection names the database that is gone.
                 String reach = reach(cluster.connection(server) + " dbname=shop");
                 Path files = cluster.newDirectory("files");
+                String pgDump = "--pg-dump=" + cluster.clients().resolve("pg_dump");
                 String segment = Cluster.text(session, SEGMENT);
 
                 assertThat(List.of(
                                 cluster.run("wal", "find", "--dropped", reach).output(),
-                                cluster.run("restore", "--dry-run", "--to", files + "/copy", "--before=drop database shop", reach)
+                                cluster.run(
+                                                "restore",
+                                                "--dry-run",
+                                                "--to",
+                                                files + "/copy",
+                                                "--before=drop database shop",
+                                                reach)
                                         .output(),
-                                cluster.run("extract", "--dry-run", "--out", files + "/shop.dump", "--before=drop database shop", "--allow-plaintext-file", reach)
+                                cluster.run(
+                                                "extract",
+                                                "--dry-run",
+                                                "--out",
+                                                files + "/shop.dump",
+                                                "--before=drop database shop",
+                                                "--allow-plaintext-file",
+                                                pgDump,
+                                                reach)
                                         .output()))
                         .allMatch(said -> said.contains("the server has later WAL"));
                 assertThat(Cluster.text(session, SEGMENT)).isEqualTo(segment);
 
                 String said = cluster.run(
-                                "extract", "--before=drop database shop", "--out", files + "/shop.dump", "--allow-plaintext-file", reach)
+                                "extract",
+                                "--before=drop database shop",
+                                "--out",
+                                files + "/shop.dump",
+                                "--allow-plaintext-file",
+                                pgDump,
+                                reach)
                         .output();
 
                 assertThat(said).contains("that is all that the server had written", "earlier     database shop");
@@ -72,7 +94,11 @@ final class FreshAccidentTest {
 
     private static void shop(PostgresServer server, Connection session, int rows) throws SQLException {
         Cluster.execute(session, "CREATE DATABASE shop");
+        String extensions = Cluster.text(session, "SELECT string_agg(extname, ' ') FROM pg_extension");
         try (Connection shop = server.connect("shop")) {
+            if (extensions.contains("pg_tde")) {
+                Cluster.execute(shop, "CREATE EXTENSION pg_tde");
+            }
             Cluster.execute(shop, "CREATE TABLE orders AS SELECT 'order ' || generate_series(1, " + rows + ") AS note");
         }
     }
@@ -80,10 +106,17 @@ final class FreshAccidentTest {
     private static long rowsIn(Cluster cluster, Path dump) {
         Programs.Outcome printed = cluster.programs()
                 .run(
-                        List.of(cluster.clients().resolve("pg_restore").toString(), "--data-only", "--file=-", dump.toString()),
+                        List.of(
+                                cluster.clients().resolve("pg_restore").toString(),
+                                "--data-only",
+                                "--file=-",
+                                dump.toString()),
                         cluster.directory(),
                         Duration.ofMinutes(2));
-        return printed.output().lines().filter(line -> line.startsWith("order ")).count();
+        return printed.output()
+                .lines()
+                .filter(line -> line.startsWith("order "))
+                .count();
     }
 
     private static String reach(String connection) {
@@ -105,16 +138,22 @@ final class FreshAccidentTest {
                 Cluster.execute(session, "ALTER SYSTEM SET archive_command = ''");
                 Cluster.execute(session, "SELECT pg_reload_conf()");
                 Cluster.execute(session, "DELETE FROM orders");
-                standby.awaitReplayOf(session);
+                standby.await("SELECT count(*) = 0 FROM orders", "the standby has replayed the DELETE");
+                cluster.newDirectory("copies");
                 String primary = reach(cluster.connection(server));
 
-                assertThat(refused(cluster, reach(cluster.connection(standby.server())))).contains("leads to a standby");
+                assertThat(refused(cluster, reach(cluster.connection(standby.server()))))
+                        .contains("leads to a standby");
                 assertThat(refused(cluster, primary + " user=nobody")).contains("does not say where its WAL ends");
                 assertThat(refused(cluster, primary)).contains("has not arrived within");
-                assertThat(cluster.run("restore", restore(cluster, "copy", primary, ARCHIVED_ONLY)).output())
+                assertThat(cluster.run("restore", restore(cluster, "copy", primary, ARCHIVED_ONLY))
+                                .output())
                         .contains("1 row of public.orders was deleted", "the server has later WAL");
 
-                Cluster.execute(session, "ALTER SYSTEM SET archive_command = '" + cluster.product().archiveCommand().replace("'", "''") + "'");
+                Cluster.execute(
+                        session,
+                        "ALTER SYSTEM SET archive_command = '"
+                                + cluster.product().archiveCommand().replace("'", "''") + "'");
                 Cluster.execute(session, "SELECT pg_reload_conf()");
                 Cluster.archiveEverything(session);
                 assertThat(cluster.fails(8, "restore", restore(cluster, "refused", primary)))
@@ -132,13 +171,18 @@ final class FreshAccidentTest {
         String said = cluster.fails(8, "restore", restore(cluster, "refused", reach));
         System.out.println(said);
         assertThat(said).contains(ARCHIVED_ONLY);
-        assertThat(cluster.directory().resolve("refused/PG_VERSION")).doesNotExist();
+        assertThat(cluster.directory().resolve("copies/refused/PG_VERSION")).doesNotExist();
         return said;
     }
 
     private static String[] restore(Cluster cluster, String into, String... more) {
         return Stream.concat(
-                        Stream.of("--to", cluster.newDirectory(into).toString(), "--before", "delete from orders", "--yes"),
+                        Stream.of(
+                                "--to",
+                                cluster.directory() + "/copies/" + into,
+                                "--before",
+                                "delete from orders",
+                                "--yes"),
                         Stream.of(more))
                 .toArray(String[]::new);
     }

@@ -1,16 +1,18 @@
 package io.tidemark.it.wal;
 
-import org.junit.jupiter.api.AfterEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import java.nio.file.Path;
 import java.sql.Connection;
-import org.junit.jupiter.api.extension.ExtendWith;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import java.sql.SQLException;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import io.tidemark.it.cluster.TestEnvironment;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each changed row belongs to a table, or makes the answer doubtful. {@link DrawnSearchTest} draws the cases within one database. */
 @ExtendWith(TestEnvironment.Provided.class)
@@ -19,9 +21,11 @@ final class OwnersOfRowsTest {
 
     private final Cluster cluster;
     private final PostgresServer server;
+    private final Path files;
 
     OwnersOfRowsTest(TestEnvironment environment) {
         cluster = Cluster.of(environment);
+        files = cluster.newDirectory("files");
         cluster.initRepositories();
         server = cluster.newServer(Map.of("autovacuum", "off"), "--wal-segsize=1");
         server.start();
@@ -45,11 +49,17 @@ final class OwnersOfRowsTest {
                     "VACUUM FULL client",
                     "VACUUM FULL sale_1");
             cluster.backup(server);
-            run(session, "UPDATE client SET id = 0", "DELETE FROM sale WHERE id = 1", "DELETE FROM sale WHERE year = 1");
+            run(
+                    session,
+                    "UPDATE client SET id = 0",
+                    "DELETE FROM sale WHERE id = 1",
+                    "DELETE FROM sale WHERE year = 1");
             Cluster.archiveEverything(session);
         }
 
-        assertThat(find("client")).contains("postgres.public.client: 50 updated").doesNotContain(DOUBT);
+        assertThat(find("client"))
+                .contains("postgres.public.client: 50 updated")
+                .doesNotContain(DOUBT);
         assertThat(undo("delete from sale"))
                 .contains("2 transactions match", "1000 rows of public.sale_1", "1 row of public.sale_2");
     }
@@ -77,12 +87,16 @@ final class OwnersOfRowsTest {
             Cluster.archiveEverything(session);
 
             assertThat(List.of(find("orders"), find("tenant.public.orders"), undo("delete from orders")))
-                    .allMatch(said -> said.contains(DOUBT + ": transaction " + accident) && said.contains("700 deleted"));
-            assertThat(undo("delete from tenant.public.orders")).contains("no transaction is known to match", "--xid " + accident);
+                    .allMatch(
+                            said -> said.contains(DOUBT + ": transaction " + accident) && said.contains("700 deleted"));
+            assertThat(undo("delete from tenant.public.orders"))
+                    .contains("no transaction is known to match", "--xid " + accident);
             assertThat(List.of(find("other"), find("postgres.public.orders"))).noneMatch(said -> said.contains(DOUBT));
 
             cluster.backup(server);
-            assertThat(find("orders")).contains("tenant.public.orders: 700 deleted").doesNotContain(DOUBT);
+            assertThat(find("orders"))
+                    .contains("tenant.public.orders: 700 deleted")
+                    .doesNotContain(DOUBT);
         }
     }
 
@@ -93,14 +107,25 @@ final class OwnersOfRowsTest {
         }
         try (Connection session = server.connect("template1")) {
             cluster.backup(server);
-            run(session, "CREATE TABLE notes AS SELECT 1 AS id", "DROP TABLE notes", "CREATE DATABASE tenant TEMPLATE postgres");
+            run(
+                    session,
+                    "CREATE TABLE notes AS SELECT 1 AS id",
+                    "DROP TABLE notes",
+                    "CREATE DATABASE tenant TEMPLATE postgres");
             try (Connection tenant = server.connect("tenant")) {
                 run(tenant, "DROP TABLE notes");
             }
             Cluster.archiveEverything(session);
         }
 
-        assertThat(cluster.fails(8, "restore", "--dry-run", "--to", cluster.directory() + "/copy", "--before", "drop table notes"))
+        assertThat(cluster.fails(
+                        8,
+                        "restore",
+                        "--dry-run",
+                        "--to",
+                        cluster.directory() + "/copy",
+                        "--before",
+                        "drop table notes"))
                 .contains("there may be a later one", "whose name is not known", "--exclusive");
     }
 
@@ -119,10 +144,9 @@ final class OwnersOfRowsTest {
             Cluster.archiveEverything(session);
         }
         server.stop();
-        server.configure(Map.of("archive_command", cluster.product().archiveCommand()));
         server.start();
         try (Connection session = server.connect()) {
-            run(session, "DELETE FROM sale");
+            run(session, "ALTER SYSTEM RESET archive_command", "SELECT pg_reload_conf()", "DELETE FROM sale");
             cluster.backup(server);
         }
 
@@ -135,8 +159,8 @@ final class OwnersOfRowsTest {
     }
 
     private String undo(String statement) {
-        String said = cluster.fails(
-                8, "extract", "--undo", "--before", statement, "--yes", "--out", cluster.newDirectory("files") + "/undo.sql");
+        String said =
+                cluster.fails(8, "extract", "--undo", "--before", statement, "--yes", "--out", files + "/undo.sql");
         System.out.println(said);
         return said;
     }

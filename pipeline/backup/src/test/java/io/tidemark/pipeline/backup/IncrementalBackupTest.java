@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.backup.request.BackupResult;
@@ -7,17 +8,25 @@ import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.catalog.pack.PackReader;
+import io.tidemark.pipeline.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.catalog.pack.StoredText;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,6 +87,34 @@ final class IncrementalBackupTest {
         requireWhole(shelf, next);
         requireWhole(shelf, full.header().label(), Set.of(TABLE));
         assertThat(next.storedBytes()).isBetween(3L * FakeCluster.PAGE / 2, 20L * FakeCluster.PAGE);
+    }
+
+    /** A search for names reads catalogs like this, and an old page would bring back the rows that it had. */
+    @Test
+    void pagesOfAFile_areReadWithoutThoseThatWereReplaced() throws IOException {
+        Shelf shelf = bench.shelf();
+        bench.run();
+        change(TABLE, 3, 130);
+        BackupLabel label = label(bench.run());
+        Map<Integer, ManifestLine.Pack> packs = new HashMap<>();
+        shelf.manifest(label).forEach(line -> {
+            if (line instanceof ManifestLine.Pack pack) {
+                packs.put(pack.number(), pack);
+            }
+        });
+        StoredText text = new StoredText(
+                new StoredChunks(
+                        new PackReader(shelf.objects(), new ReadingTurns(1)), shelf.system, packs, bench.cpu()),
+                FakeCluster.PAGE);
+        ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(bench.cluster.path(TABLE)));
+        List<Boolean> areCurrent = new ArrayList<>();
+
+        awaitDone(text.pages(
+                shelf.file(label, TABLE),
+                (page, number) ->
+                        areCurrent.add(page.equals(file.slice((int) number * FakeCluster.PAGE, FakeCluster.PAGE)))));
+
+        assertThat(areCurrent).hasSize(file.limit() / FakeCluster.PAGE).containsOnly(true);
     }
 
     @Test

@@ -391,4 +391,14 @@ public final class MadeWal {
         }
         out.writeBytes(bytes);
     }
+
+    /** Writes records without a meaning, until so many bytes are left in the segment. */
+    public void fillUntil(int room) {
+        Lsn end = position().alignedDown(segmentBytes).plus(segmentBytes);
+        while (end.distanceFrom(position()) > 4000) {
+            record(21, 0, new byte[1995]);
+        }
+        int left = (int) end.distanceFrom(position()) / 8 * 8;
+        record(21, 0, new byte[left - room - 29]);
+    }
 }

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.dump.DatabaseExport;
 import io.tidemark.pipeline.restore.plan.LostState;
@@ -98,7 +99,11 @@ final class DumpOptions {
         CommandContext context = wanted.file() == null && !dryRun ? besideTheDump(given, asked) : given;
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreOperation operation = asked.operation(context)) {
-            ScratchOptions.Aim aim = asked.aim(context, operation, wanted.databases());
+            ScratchOptions.Aim aim = asked.aim(
+                    context,
+                    operation,
+                    wanted.databases(),
+                    statement -> dryRun ? statement.with(UndoneStatement.Reach.ARCHIVE) : statement);
             DumpOperation.Done done = new DumpOperation(
                             context.site(), operation, rules, asked.audience(context), wanted.scope())
                     .run(ExtractOperation.inDatabase(aim.request(), aim.point()), export, wanted.pgDump());

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -105,10 +106,15 @@ final class ScratchOptions {
 
     /** Reads the target, and searches the WAL for the statement of {@code --before}. */
     Aim aim(CommandContext context, RestoreOperation operation, List<String> databases) {
-        return aim(context, operation, databases, UndoneStatement.Remedy.RESTORE);
+        return aim(context, operation, databases, UnaryOperator.identity());
     }
 
-    Aim aim(CommandContext context, RestoreOperation operation, List<String> databases, UndoneStatement.Remedy remedy) {
+    /** @param purpose adds to the statement what the command wants with it */
+    Aim aim(
+            CommandContext context,
+            RestoreOperation operation,
+            List<String> databases,
+            UnaryOperator<UndoneStatement> purpose) {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         RestoreRequest request =
                 target.request(context.workingDirectory(), times).with(databases, keys.choice());
@@ -118,13 +124,12 @@ final class ScratchOptions {
         if (statement == null) {
             return new Aim(request, null);
         }
+        UndoneStatement searched = purpose.apply(statement);
         TurningPoint point = operation.turningPoint(
-                request,
-                statement.with(remedy),
-                yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
+                request, searched, yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
         if (!json) {
             TurningPointText text = new TurningPointText(point);
-            (remedy == UndoneStatement.Remedy.RESTORE
+            (searched.remedy() == UndoneStatement.Remedy.RESTORE
                             ? text.lines(ZoneId.systemDefault())
                             : text.found(ZoneId.systemDefault()))
                     .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));

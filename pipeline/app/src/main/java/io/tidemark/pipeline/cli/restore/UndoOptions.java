@@ -66,7 +66,8 @@ final class UndoOptions {
         file.requireWritable();
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreOperation operation = asked.operation(context)) {
-            ScratchOptions.Aim aim = asked.aim(context, operation, databases, UndoneStatement.Remedy.UNDO_SCRIPT);
+            ScratchOptions.Aim aim = asked.aim(
+                    context, operation, databases, statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
             RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
             TurningPoint point = aim.point();
             UndoOperation.Undone done = new UndoOperation(

@@ -28,11 +28,10 @@ public final class CatalogChanges {
     private static final int UPDATE = 0x20;
     private static final int OPERATIONS = 0x70;
 
-    
-/** XLOG_BTREE_INSERT_POST: a new entry goes into one that several rows share. Its place in their list comes first. */
-private static final int INSERT_INTO_LIST = 0x50;
+    /** XLOG_BTREE_INSERT_POST: a new entry goes into one that several rows share. Its place in their list comes first. */
+    private static final int INSERT_INTO_LIST = 0x50;
 
-private static final int UPDATE_BYTES = 14;
+    private static final int UPDATE_BYTES = 14;
     private static final int ONLY_DIFFERENCE = 0x20 | 0x40;
 
     /** Length of a row's header in the log: two masks and the length that the header has in a page. */
@@ -148,8 +147,10 @@ private static final int UPDATE_BYTES = 14;
         for (Part part : parts) {
             ByteBuffer page = part.page();
             ByteBuffer data = part.data();
-if (record.operation() == INSERT_INTO_LIST && data.remaining() > Short.BYTES) { data = data.slice(Short.BYTES, data.remaining() - Short.BYTES).order(data.order()); }
-if (row.isIn(part.block().relation(), data)
+            if (record.operation() == INSERT_INTO_LIST && data.remaining() > Short.BYTES) {
+                data = data.slice(Short.BYTES, data.remaining() - Short.BYTES).order(data.order());
+            }
+            if (row.isIn(part.block().relation(), data)
                     || page != null && row.isIn(part.block().relation(), new HeapPage(page))) {
                 break;
             }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class MovedRow {
     private static final int ENTRY_HEADER = 8;
     private static final int LENGTH = 0x1fff;
-private static final int PLACE_BYTES = 6;
+    private static final int PLACE_BYTES = 6;
 
-// Source: PostgreSQL 15 to 19, access/nbtree.h: INDEX_ALT_TID_MASK, BT_IS_POSTING and BT_OFFSET_MASK.
-private static final int NO_PLACE = 0x2000;
-private static final int HAS_LIST = 0x2000;
-private static final int LIST_LENGTH = 0x0fff;
+    // Source: PostgreSQL 15 to 19, access/nbtree.h: INDEX_ALT_TID_MASK, BT_IS_POSTING and BT_OFFSET_MASK.
+    private static final int NO_PLACE = 0x2000;
+    private static final int HAS_LIST = 0x2000;
+    private static final int LIST_LENGTH = 0x0fff;
 
     private final NamingCatalog catalog;
     private final long database;
@@ -93,17 +93,25 @@ private static final int LIST_LENGTH = 0x0fff;
     }
 
     /** Since PostgreSQL 15, rows of a catalog with the same key may share one entry, which has a list of their places after the key. */
-private boolean pointsHere(ByteBuffer entry) {
-if ((entry.getShort(6) & NO_PLACE) == 0) { return isHere(entry, 0); }
-int count = (entry.getShort(4) & HAS_LIST) == 0 ? 0 : entry.getShort(4) & LIST_LENGTH;
-long list = block(entry, 0);
-return list + (long) count * PLACE_BYTES <= entry.limit() && IntStream.range(0, count).anyMatch(i -> isHere(entry, (int) list + i * PLACE_BYTES)); }
+    private boolean pointsHere(ByteBuffer entry) {
+        if ((entry.getShort(6) & NO_PLACE) == 0) {
+            return isHere(entry, 0);
+        }
+        int count = (entry.getShort(4) & HAS_LIST) == 0 ? 0 : entry.getShort(4) & LIST_LENGTH;
+        long list = block(entry, 0);
+        return list + (long) count * PLACE_BYTES <= entry.limit()
+                && IntStream.range(0, count).anyMatch(i -> isHere(entry, (int) list + i * PLACE_BYTES));
+    }
 
-private boolean isHere(ByteBuffer entry, int at) { return block(entry, at) == block && (entry.getShort(at + 4) & 0xffff) == number; }
+    private boolean isHere(ByteBuffer entry, int at) {
+        return block(entry, at) == block && (entry.getShort(at + 4) & 0xffff) == number;
+    }
 
-private static long block(ByteBuffer entry, int at) { return (entry.getShort(at) & 0xffffL) << 16 | entry.getShort(at + 2) & 0xffff; }
+    private static long block(ByteBuffer entry, int at) {
+        return (entry.getShort(at) & 0xffffL) << 16 | entry.getShort(at + 2) & 0xffff;
+    }
 
-/** Reads an index entry with a name, which contains the name, a NUL and, aligned, the schema. */
+    /** Reads an index entry with a name, which contains the name, a NUL and, aligned, the schema. */
     private void takeName(ByteBuffer entry) {
         int end = ENTRY_HEADER;
         while (end < entry.limit() && entry.get(end) != 0) {

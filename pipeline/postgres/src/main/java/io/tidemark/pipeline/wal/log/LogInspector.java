@@ -142,7 +142,7 @@ public final class LogInspector implements SelectiveReading {
         if (damage.size() >= SegmentReport.MAX_BAD_RECORDS) {
             cut.add(Part.DAMAGE);
         }
-        if (changes.lacksRow()) {
+        if (changes.lacksRow() || changes.lacksEntries()) {
             cut.add(Part.NAMES);
         }
         return new LogFacts(

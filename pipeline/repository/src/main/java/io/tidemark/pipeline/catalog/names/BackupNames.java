@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -46,7 +47,7 @@ public final class BackupNames {
     private static final String GLOBAL = "global";
     private static final ByteBuffer NO_COLUMNS = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-    private final BackupFiles files;
+    private final CatalogPages files;
     private final StoredOutcomes outcomes;
     private final int postgres;
 
@@ -54,7 +55,7 @@ public final class BackupNames {
     private record Unjudged<T>(T content, HeapRow header) {}
 
     public BackupNames(SealedObjects objects, SystemIdentifier system, Header backup, Scheduler cpu) {
-        this.files = new BackupFiles(objects, system, backup, cpu);
+        this.files = new CatalogPages(objects, system, backup, cpu);
         this.postgres = backup.cluster().postgres();
         this.outcomes = new StoredOutcomes(files::bytes, backup.cluster().blockSize(), postgres);
     }
@@ -75,7 +76,7 @@ public final class BackupNames {
 
     Mono<StoredCatalogs> catalogs() {
         return files.directories()
-                .transform(sideBySideInOrder(this::directory, BackupFiles.AT_ONCE, 1))
+                .transform(sideBySideInOrder(this::directory, CatalogPages.AT_ONCE, 1))
                 .collectList()
                 .map(StoredCatalogs::of);
     }
@@ -134,7 +135,7 @@ public final class BackupNames {
                         .then(files.eachRow(
                                 directory,
                                 fileOf(DEPENDENCIES, relations),
-                                row -> dependencies.accept(row.columns()))));
+                                (row, block) -> dependencies.accept(row.columns()))));
     }
 
     private Mono<byte[]> map(String directory) {
@@ -175,7 +176,7 @@ public final class BackupNames {
             String directory, NamingCatalog catalog, long file, Consumer<CatalogChange> versions) {
         long database = database(directory);
         List<Unjudged<CatalogChange>> all = new ArrayList<>();
-        Consumer<HeapRow> take = row -> (catalog == NamingCatalog.RELATION
+        ObjLongConsumer<HeapRow> take = (row, block) -> (catalog == NamingCatalog.RELATION
                         ? CatalogRow.ofRelation(row.columns(), postgres)
                         : CatalogRow.ofOther(row.columns()))
                 .filter(content -> row.creation() != HeapRow.Counts.NO)
@@ -190,10 +191,10 @@ public final class BackupNames {
     private Mono<List<StoredVersion<Link>>> links(String directory, long file) {
         long database = database(directory);
         List<Unjudged<Link>> all = new ArrayList<>();
-        return files.eachPlacedRow(
+        return files.eachRow(
                         directory,
                         file,
-                        (block, row) -> Link.of(new RowPlace(database, file, block, row.number()), row.columns())
+                        (row, block) -> Link.of(new RowPlace(database, file, block, row.number()), row.columns())
                                 .ifPresent(link -> all.add(new Unjudged<>(link, row.with(NO_COLUMNS)))))
                 .then(judged(all));
     }

@@ -44,7 +44,7 @@ final class CatalogVersions {
     private final Map<Key, List<Version>> objects = new HashMap<>();
     private final Map<Id, List<Version>> files = new HashMap<>();
     private final Map<Id, Lsn> drops = new HashMap<>();
-private final Set<Long> databases = new HashSet<>();
+    private final Set<Long> databases = new HashSet<>();
     private final Map<Key, List<Version>> settled = new HashMap<>();
 
     record Key(NamingCatalog catalog, long database, long oid) {
@@ -69,9 +69,11 @@ private final Set<Long> databases = new HashSet<>();
         }
 
         /** Returns the OID of the relation, or of the one that it is a copy of. */
-long table() { return relation().rewrites() == 0 ? row.oid() : relation().rewrites(); }
+        long table() {
+            return relation().rewrites() == 0 ? row.oid() : relation().rewrites();
+        }
 
-private List<Object> name() {
+        private List<Object> name() {
             return row.relation() == null
                     ? List.of(row.name())
                     : List.of(row.name(), relation().schema());
@@ -107,8 +109,10 @@ private List<Object> name() {
     /** Adds what a segment has. Segments come in the order of the WAL. */
     void add(LogFacts facts) {
         facts.names().forEach(named -> add(named.change(), named.lsn(), named.xid(), 0));
-        for (LogFacts.Removal removal : facts.removals()) { outcomes.add(removal.xid(), removal.lsn());
-removal.dropped().forEach(oid -> drops.put(new Id(removal.database(), oid), removal.lsn())); }
+        for (LogFacts.Removal removal : facts.removals()) {
+            outcomes.add(removal.xid(), removal.lsn());
+            removal.dropped().forEach(oid -> drops.put(new Id(removal.database(), oid), removal.lsn()));
+        }
     }
 
     private void add(CatalogChange change, Lsn lsn, long xid, long removedBy) {
@@ -200,6 +204,16 @@ removal.dropped().forEach(oid -> drops.put(new Id(removal.database(), oid), remo
                 : settled.computeIfAbsent(key, any -> settle(key, all));
     }
 
+    /** Returns whether a backup gives an object two names at once, and the WAL does not say which one has come last. */
+    boolean isContradictory(Key key) {
+        return names(key).stream()
+                                .filter(one -> one.xid() == 0 && one.removedBy() == 0)
+                                .count()
+                        > 1
+                && objects.getOrDefault(key, List.of()).stream()
+                        .noneMatch(one -> one.lsn().isValid());
+    }
+
     private List<Version> settle(Key key, List<Version> all) {
         Version first = all.get(0);
         // If the creation does not count, nobody else has seen the object.
@@ -267,9 +281,11 @@ removal.dropped().forEach(oid -> drops.put(new Id(removal.database(), oid), remo
     }
 
     /** Returns whether the drop of a relation is committed before a position. */
-boolean isDropped(Id relation, Lsn at) { return drops.getOrDefault(relation, LogSpan.END).isBefore(at); }
+    boolean isDropped(Id relation, Lsn at) {
+        return drops.getOrDefault(relation, LogSpan.END).isBefore(at);
+    }
 
-/** Returns whether a transaction has created an object. */
+    /** Returns whether a transaction has created an object. */
     boolean isMadeBy(Key key, long xid) {
         List<Version> all = objects.getOrDefault(key, List.of());
         return !all.isEmpty() && all.get(0).isWhole() && all.get(0).xid() == xid;

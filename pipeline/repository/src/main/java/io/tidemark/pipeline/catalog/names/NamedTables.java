@@ -80,8 +80,9 @@ public final class NamedTables {
                 .flatMap(part -> versions.names(part).stream())
                 .forEach(one -> changes.add(one.lsn()));
 
-        if (own.isEmpty()) {
+        if (own.isEmpty() || versions.isContradictory(key)) {
             unsure.add(id);
+            return;
         }
         for (Lsn at : changes) {
             Version version = versions.at(key, at);

@@ -84,8 +84,10 @@ final class RemovalReading {
         Version next = names.successor(removal.database(), owner, removal.lsn());
         Version now = names.at(key(oid), removal.lsn());
         // A rewrite gives it the file of its copy, which has the copy's OID as its number.
-boolean keepsRows = next != null && (next.relation().tablespace() != owner.relation().tablespace() || removal.dropped().contains(next.relation().file()));
-if (now != null && !keepsRows) {
+        boolean keepsRows = next != null
+                && (next.relation().tablespace() != owner.relation().tablespace()
+                        || removal.dropped().contains(next.relation().file()));
+        if (now != null && !keepsRows) {
             objects.add(object(How.TRUNCATED, now));
         }
     }

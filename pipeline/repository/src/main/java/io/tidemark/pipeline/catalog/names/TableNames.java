@@ -102,8 +102,9 @@ public final class TableNames {
         }
         long rewritten = last.relation().rewrites();
         long table = last.table();
-        // When the copy is gone, its file is the table's. The metadata of earlier releases may lack the row that says so.
-boolean isCopied = rewritten != 0 && last.row().oid() == file.relation() && !versions.isDropped(id, at);
+        // When the copy is gone, its file is the table's. The metadata of earlier releases may lack the row that says
+        // so.
+        boolean isCopied = rewritten != 0 && last.row().oid() == file.relation() && !versions.isDropped(id, at);
         return isCopied || last.relation().kind().isPart() || table < BackupNames.FIRST_OF_USERS
                 ? null
                 : new Owner(new Id(file.database(), table), /* isKnown= */ true);
@@ -142,9 +143,7 @@ boolean isCopied = rewritten != 0 && last.row().oid() == file.relation() && !ver
     public Set<Id> filesOf(Predicate<Id> relations) {
         Set<Id> found = new HashSet<>();
         versions.files().forEach((file, all) -> {
-            if (all.stream()
-                    .anyMatch(one ->
-                            relations.test(new Id(file.database(), one.table())))) {
+            if (all.stream().anyMatch(one -> relations.test(new Id(file.database(), one.table())))) {
                 found.add(file);
             }
         });

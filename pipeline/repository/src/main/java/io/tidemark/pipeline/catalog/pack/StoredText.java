@@ -16,7 +16,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -52,27 +53,40 @@ public final class StoredText {
         return beginning(file);
     }
 
-    /**
-     * Reads the pages of a table's file in the order in which they are stored, which may differ from their order in the file.
-     * Pages of zeros are left out. Each buffer is lent during the call.
-     */
-    public Mono<Void> pages(StoredFile file, Consumer<ByteBuffer> pages) {
+    /** Reads the pages of a table's file in any order. Pages of zeros are left out. Each buffer is lent during the call, and comes with its number. */
+    public Mono<Void> pages(StoredFile file, ObjLongConsumer<ByteBuffer> pages) {
         ChunkReference layout = file.layout();
         return layout == null
                 ? Mono.empty()
                 : chunks.read(layout)
-                        .flatMapIterable(line -> LayoutLine.read(line).chunks())
-                        .ofType(LayoutChunk.Stored.class)
-                        .transform(sideBySideInOrder(stored -> chunks.read(stored.reference()), CHUNKS_AT_ONCE, 1))
-                        .doOnNext(bytes -> {
-                            for (int at = 0; at + blockSize <= bytes.length; at += blockSize) {
-                                pages.accept(ByteBuffer.wrap(bytes, at, blockSize));
-                            }
-                        })
-                        .onErrorMap(
-                                IllegalArgumentException.class,
-                                e -> new IntegrityFailed("layout of '" + file.path() + "': " + e.getMessage(), e))
+                        .flatMapIterable(
+                                line -> byChunk(extents(file, line).stream()).entrySet())
+                        .transform(sideBySideInOrder(
+                                one -> chunks.read(one.getKey()).map(bytes -> Map.entry(bytes, one.getValue())),
+                                CHUNKS_AT_ONCE,
+                                1))
+                        .doOnNext(one -> one.getValue().forEach(extent -> eachPage(one.getKey(), extent, pages)))
                         .then();
+    }
+
+    /** The chunk of an earlier backup may also have pages that were replaced since. */
+    private void eachPage(byte[] chunk, Extent extent, ObjLongConsumer<ByteBuffer> pages) {
+        for (long at = 0; at + blockSize <= extent.length(); at += blockSize) {
+            pages.accept(
+                    ByteBuffer.wrap(chunk, (int) (extent.offsetInChunk() + at), blockSize),
+                    (extent.offset() + at) / blockSize);
+        }
+    }
+
+    private static Map<ChunkReference, List<Extent>> byChunk(Stream<Extent> all) {
+        Map<ChunkReference, List<Extent>> extents = new LinkedHashMap<>();
+        all.forEach(extent -> {
+            if (extent.chunk() instanceof LayoutChunk.Stored stored) {
+                extents.computeIfAbsent(stored.reference(), chunk -> new ArrayList<>())
+                        .add(extent);
+            }
+        });
+        return extents;
     }
 
     /** Emits a file of any size in order, in parts of whole pages. */
@@ -92,15 +106,8 @@ public final class StoredText {
         }
         return chunks.read(layout).flatMap(line -> {
             byte[] all = new byte[(int) Math.min(file.size() - from, MOST_BYTES)];
-            Map<ChunkReference, List<Extent>> extents = new LinkedHashMap<>();
-            for (Extent extent : extents(file, line)) {
-                if (extent.offset() < from + all.length
-                        && extent.offset() + extent.length() > from
-                        && extent.chunk() instanceof LayoutChunk.Stored stored) {
-                    extents.computeIfAbsent(stored.reference(), chunk -> new ArrayList<>())
-                            .add(extent);
-                }
-            }
+            Map<ChunkReference, List<Extent>> extents = byChunk(extents(file, line).stream()
+                    .filter(extent -> extent.offset() < from + all.length && extent.offset() + extent.length() > from));
             return Flux.fromIterable(extents.entrySet())
                     .transform(inTurn(part ->
                             chunks.read(part.getKey()).doOnNext(bytes -> place(bytes, part.getValue(), from, all))))

@@ -1,7 +1,7 @@
 /**
  * Counts the rows that transactions inserted, updated and deleted, for each table. It needs only the repository.
  * Start with {@link io.tidemark.pipeline.catalog.rows.RowSearch}.
- * Flow: name -> tables and their partitions -> their files -> segments that change those files -> records -> OpenTransactions -> commits.
+ * Flow: name -> tables and their partitions -> their files -> segments that change those files -> records -> WantedTables -> OpenTransactions -> commits.
  * The numbers always come from the records. The metadata of a segment only says that it need not be read.
  */
 @NullMarked

@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the search with names from the log alone. A scenario of the module {@code it} tests it with names from a backup. */
 final class DropSearchTest {
@@ -44,6 +46,7 @@ final class DropSearchTest {
         Lsn first = wal.removal(710, NOON, 5, List.of(16401, 16400), List.of(16400, 16401));
         names.relation(711, 5, 16420, 16390, "orders", 'r');
         names.changed(712, 5, 16420, 16390, "orders_old", 16420);
+        wal.commit(712, NOON);
         Lsn renamed = wal.removal(713, NOON.plusSeconds(1), 5, List.of(16420), List.of(16420));
 
         assertThat(found(WantedName.ANY)).containsExactly("dropped shop.orders_old", "dropped shop.orders");
@@ -114,6 +117,30 @@ final class DropSearchTest {
         wal.removal(751, NOON, 5, List.of(16400, 16401), List.of(16400, 16401));
 
         assertThat(found(WantedName.ANY)).containsExactly("dropped shop.orders");
+    }
+
+    @Test
+    void renameThatIsRolledBackInALaterSegment_orThatACrashHasEnded_changesNoName() {
+        names.changed(750, 5, 16400, 16390, "renamed", 16400);
+        names.changed(751, 5, 16410, 2200, "crashed", 16410);
+        wal.switched();
+        wal.abort(750, NOON);
+        wal.removal(752, NOON, 5, List.of(16400, 16410), List.of(16400, 16410));
+
+        assertThat(found(WantedName.ANY)).containsExactly("dropped public.orders", "dropped shop.orders");
+    }
+
+    /** The record of the update and its three index entries are in different segments. */
+    @ParameterizedTest
+    @ValueSource(ints = {8, 32, 72, 80, 104, 144, 176, 224, 264})
+    void renameAtTheEndOfASegment_isKnown(int room) {
+        wal.commit(703, NOON);
+        wal.fillUntil(room);
+        names.changed(750, 5, 16400, 16390, "renamed", 16400);
+        wal.commit(750, NOON);
+        wal.removal(751, NOON, 5, List.of(16400), List.of(16400));
+
+        assertThat(found(WantedName.ANY)).containsExactly("dropped shop.renamed");
     }
 
     @Test

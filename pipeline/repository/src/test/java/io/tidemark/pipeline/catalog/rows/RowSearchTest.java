@@ -132,11 +132,39 @@ final class RowSearchTest {
         names.rows(711, 5, ORDERS, DELETED, 7);
         wal.commit(711, NOON);
 
-        assertThat(found("orders"))
-                .singleElement()
-                .asString()
-                .startsWith("711 ")
-                .endsWith(" 0/0/7");
+        assertThat(found("orders")).containsExactly("711 crm.public.orders 0/0/7");
+        assertThat(found("other")).isEmpty();
+    }
+
+    /** The metadata of 1.3.0 lacks a changed row whose index entry has gone into a list. */
+    @Test
+    void rewrittenTable_isFollowed_evenWithoutTheRowThatGivesItTheFile() {
+        names.rewriting(710, 5, 16440, 2200, "pg_temp_16400", 'r', ORDERS);
+        wal.removal(710, NOON, 5, List.of(16440), List.of(ORDERS));
+        wal.switched();
+        names.rows(711, 5, 16440, DELETED, 501);
+        wal.commit(711, NOON);
+
+        assertThat(found("orders")).containsExactly("711 crm.public.orders 0/0/501");
+    }
+
+    @Test
+    void rowsInAFileThatNothingNames_areUnsure_inASegmentOfTheirOwnToo() {
+        wal.switched();
+        names.rows(710, 5, 17000, DELETED, 9);
+        wal.commit(710, NOON);
+        names.rows(711, 5, 17001, DELETED, 9);
+        wal.abort(711, NOON);
+        UnsureChanges unsure = new UnsureChanges();
+
+        search().ofTable(
+                        new WantedRows(
+                                WantedName.ofRelation("orders", null), WantedRows.Children.INCLUDED, Set.of(DELETED)),
+                        Lsn.INVALID,
+                        LogSpan.END,
+                        unsure);
+
+        assertThat(unsure.doubts()).singleElement().asString().contains("transaction 710", "9 deleted in file 5/17000");
     }
 
     @Test
@@ -206,12 +234,7 @@ final class RowSearchTest {
     @ParameterizedTest
     @ValueSource(ints = {8, 16, 24, 32, 40, 48, 64, 72, 80, 88, 96, 104})
     void deleteAndCommitAtTheEndOfASegment_areFound(int room) {
-        Lsn end = segment(2).start(MadeArchive.SIZE);
-        while (end.distanceFrom(wal.position()) > 4000) {
-            wal.record(21, 0, new byte[1995]);
-        }
-        int left = (int) end.distanceFrom(wal.position()) / 8 * 8;
-        wal.record(21, 0, new byte[left - room - 29]);
+        wal.fillUntil(room);
         names.rows(710, 5, ORDERS, DELETED, 1);
         wal.commit(710, NOON);
 

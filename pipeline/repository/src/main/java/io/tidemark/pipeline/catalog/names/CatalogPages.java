@@ -22,15 +22,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** Reads system catalogs and the logs of transactions from a backup. For one use; its requests may run side by side. */
-final class BackupFiles {
+final class CatalogPages {
     static final int AT_ONCE = 4;
 
     private static final Pattern FIRST_FILES = Pattern.compile("pg_xact/.*|pg_multixact/.*|.*/(?:"
@@ -47,13 +46,7 @@ final class BackupFiles {
     /** Is there when the manifest has been read once. */
     private final Mono<StoredText> text;
 
-    /** Gets a row, which is lent, and the number of its page. */
-    @FunctionalInterface
-    interface PlacedRows {
-        void accept(long block, HeapRow row);
-    }
-
-    BackupFiles(SealedObjects objects, SystemIdentifier system, Header backup, Scheduler cpu) {
+    CatalogPages(SealedObjects objects, SystemIdentifier system, Header backup, Scheduler cpu) {
         this.objects = objects;
         this.system = system;
         this.backup = backup;
@@ -77,30 +70,12 @@ final class BackupFiles {
         return text.flatMap(reader -> Mono.justOrEmpty(files.get(path)).flatMap(reader::bytes));
     }
 
-    /** Passes on the rows of a table in any order. They are lent. */
-    Mono<Void> eachRow(String directory, long file, Consumer<HeapRow> rows) {
-        return text.flatMapMany(reader -> segments(directory + "/" + file)
-                        .transform(inTurn(
-                                part -> reader.pages(
-                                        part, page -> new HeapPage(page).rows().forEach(rows)),
-                                1)))
-                .then();
-    }
-
-    /** Passes on the rows in the first gigabyte of a table, in the order of the pages. */
-    Mono<Void> eachPlacedRow(String directory, long file, PlacedRows rows) {
-        int pageBytes = backup.cluster().blockSize();
-        AtomicLong blocks = new AtomicLong();
-        return text.flatMapMany(
-                        reader -> segments(directory + "/" + file).next().flatMapMany(reader::parts))
-                .doOnNext(bytes -> {
-                    for (int at = 0; at + pageBytes <= bytes.length; at += pageBytes) {
-                        long block = blocks.getAndIncrement();
-                        new HeapPage(ByteBuffer.wrap(bytes, at, pageBytes))
-                                .rows()
-                                .forEach(row -> rows.accept(block, row));
-                    }
-                })
+    /** Passes on the rows of a table in any order. They are lent, and come with the number of their page in its segment of 1 GiB. */
+    Mono<Void> eachRow(String directory, long file, ObjLongConsumer<HeapRow> rows) {
+        ObjLongConsumer<ByteBuffer> pages =
+                (page, block) -> new HeapPage(page).rows().forEach(row -> rows.accept(row, block));
+        return text.flatMapMany(reader ->
+                        segments(directory + "/" + file).transform(inTurn(part -> reader.pages(part, pages), 1)))
                 .then();
     }
 
