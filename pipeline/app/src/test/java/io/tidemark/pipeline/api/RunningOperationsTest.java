@@ -15,7 +15,7 @@ final class RunningOperationsTest {
     void closingRightAfterTheResult_bringsNoError() throws Exception {
         CompletableFuture<String> end = new CompletableFuture<>();
 
-        running.value(ClusterHints.NONE, () -> "stored")
+        var unused = running.value(ClusterHints.NONE, () -> "stored")
                 .flux()
                 .subscribe(result -> running.cancelAll(), end::completeExceptionally, () -> end.complete("completed"));
 
