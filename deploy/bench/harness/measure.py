@@ -5,6 +5,7 @@ command leaves behind, as pgBackRest's asynchronous archive-push does. getrusage
 without polling.
 """
 
+import contextlib
 import ctypes
 import dataclasses
 import json
@@ -48,6 +49,23 @@ def clean_up_after_signals() -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) == signal.SIG_DFL:
             signal.signal(number, lambda received, _frame: sys.exit(128 + received))
+
+
+@contextlib.contextmanager
+def signals_held():
+    """Lets those two signals take effect only at the end of the block. A blocked signal would not do, because children inherit that."""
+    received = []
+    handled = [number for number in (signal.SIGTERM, signal.SIGHUP) if callable(signal.getsignal(number))]
+    if threading.current_thread() is not threading.main_thread():
+        handled = []  # only the main thread is interrupted, and only it may change handlers
+    earlier = {number: signal.signal(number, lambda one, _frame: received.append(one)) for number in handled}
+    try:
+        yield
+    finally:
+        for number, handler in earlier.items():
+            signal.signal(number, handler)
+        for number in received:
+            signal.raise_signal(number)
 
 
 def run(commands, directory, environment, log, patience=1800, watch=None, as_server=False):

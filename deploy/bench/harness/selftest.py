@@ -135,13 +135,28 @@ class Signals(unittest.TestCase):
         "finally: print('cleaned up')\n"
     )
 
+    # On a busy machine the step may begin before Popen returns. This Popen returns only when the signal has come.
+    SLOW_START = (
+        "import os, signal, subprocess\n"
+        "woken, waking = os.pipe()\nos.set_blocking(waking, False)\nsignal.set_wakeup_fd(waking)\n"
+        "class Slow(subprocess.Popen):\n"
+        "    def __init__(self, *words, **options): super().__init__(*words, **options); os.read(woken, 1)\n"
+        "subprocess.Popen = Slow\n"
+    )
+
     def test_a_signal_ends_the_running_step_and_lets_the_servers_be_stopped(self):
+        self.require_clean_end(self.SCRIPT)
+
+    def test_a_signal_ends_a_step_that_is_just_being_started(self):
+        self.require_clean_end(self.SLOW_START + self.SCRIPT)
+
+    def require_clean_end(self, script):
         for number in (signal.SIGTERM, signal.SIGHUP):
             with self.subTest(number.name), tempfile.TemporaryDirectory() as directory:
                 pipe = os.path.join(directory, "pipe")
                 os.mkfifo(pipe)
                 root = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-                words = ["env", "--default-signal", sys.executable, "-B", "-c", self.SCRIPT, pipe]
+                words = ["env", "--default-signal", sys.executable, "-B", "-c", script, pipe]
                 with subprocess.Popen(words, cwd=root, stdout=subprocess.PIPE, text=True) as bench, open(pipe, encoding="utf-8") as step:
                     step.readline()
                     bench.send_signal(number)

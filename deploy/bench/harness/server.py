@@ -1,14 +1,16 @@
 """A PostgreSQL server for the benchmark, and the inputs that it makes: a database and real WAL segments."""
 
+import contextlib
 import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import tempfile
 import time
 
-from harness.measure import tree_cpu
+from harness.measure import signals_held, tree_cpu
 
 PROGRAMS = {"initdb": "postgresql-15", "pg_ctl": "postgresql-15", "pgbench": "postgresql-15", "psql": "postgresql-client-15"}
 CLIENTS = ("pgbench", "psql")
@@ -65,15 +67,24 @@ END;
 
 def command(words, **options):
     """Runs a program that has to succeed, and returns what it said."""
-    with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **options) as done:
-        try:
-            said = done.communicate()[0]
-        finally:
-            # If the benchmark is interrupted, `timeout` passes this signal on to the commands below it. It could not do that with SIGKILL.
-            done.terminate()
+    with contextlib.ExitStack() as interrupted:
+        with signals_held():
+            done = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **options)
+            interrupted.callback(_stop, done)
+        said = done.communicate()[0]
+        interrupted.pop_all()
     if done.returncode != 0:
         raise SystemExit(f"bench: {' '.join(map(str, words))} ended with {done.returncode}:\n{said[-3000:]}")
     return said
+
+
+def _stop(process):
+    with process:
+        # `timeout` passes this signal on to the commands below it. It could not do that with SIGKILL.
+        process.terminate()
+    # Right after its start, `timeout` may end without passing the signal on. Its commands are in the process group that it has made.
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGTERM)
 
 
 class Server:
