@@ -1,5 +1,6 @@
 package io.tidemark.it.restore;
 
+import static io.tidemark.it.restore.UndoBench.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -62,7 +63,6 @@ final class DatabaseDumpTest {
         FROM pg_database d WHERE datname = current_database()""";
 
     private UndoBench bench;
-    private int scripts;
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "pg_tde"})
@@ -99,7 +99,10 @@ final class DatabaseDumpTest {
 
             String json = extract(0, "--database=old", "--load-as=" + OTHER, "--out=it's a.dump", "--json")
                     .output();
-            must(JsonParser.parseString(json).getAsJsonObject().get("commands").getAsString());
+            bench.must(JsonParser.parseString(json)
+                    .getAsJsonObject()
+                    .get("commands")
+                    .getAsString());
             assertThat(state(OTHER)).as("under another name").isEqualTo(old);
             assertThat(state("old")).isEqualTo(old);
             assertThat(texts("postgres", "TABLE later")).containsExactly("1");
@@ -179,7 +182,7 @@ final class DatabaseDumpTest {
             String said = piped(made.pgDump, ">whole.dump").errors();
             assertThat(said).contains("tidemark ended with 0", "unlogged tables come back empty: public.cache");
             run("postgres", "DROP DATABASE shop");
-            must("{ " + commands(said.substring(0, said.indexOf("tidemark ended"))) + "} <whole.dump");
+            bench.must("{ " + commands(said.substring(0, said.indexOf("tidemark ended"))) + "} <whole.dump");
             assertThat(texts("shop", "SELECT count(*) FROM orders")).containsExactly("20000");
             refusals();
         }
@@ -217,7 +220,7 @@ final class DatabaseDumpTest {
     private List<String> state(String database) throws SQLException {
         List<String> state = new ArrayList<>(texts(database, DEFINITION));
         String target = bench.cluster.connection(bench.server) + " dbname=" + database.replaceAll("[ '\\\\]", "\\\\$0");
-        String dump = must("pg_dump -E UTF8 -d " + ShellWord.of(target)).output();
+        String dump = bench.must("pg_dump -E UTF8 -d " + ShellWord.of(target)).output();
         assertThat(dump.contains("secret row 20000"))
                 .as("the dump has the rows")
                 .isTrue();
@@ -270,12 +273,7 @@ final class DatabaseDumpTest {
     }
 
     private Programs.Outcome extract(int exit, String... options) throws SQLException {
-        List<String> words = new ArrayList<>(List.of(options));
-        words.add("--pg-dump=" + bench.pgDump);
-        words.add("--set=cluster.prod.connection=" + bench.cluster.connection(bench.server));
-        Programs.Outcome outcome = bench.extract(exit, words.toArray(String[]::new));
-        System.out.println(outcome.said());
-        return outcome;
+        return bench.rescue(exit, options);
     }
 
     private Programs.Outcome piped(Path pgDump, String reader) {
@@ -292,20 +290,8 @@ final class DatabaseDumpTest {
         return outcome;
     }
 
-    private static String commands(String said) {
-        return said.substring(said.indexOf("\nnext ") + "\nnext ".length());
-    }
-
     private void load(String said) {
-        must(commands(said));
-    }
-
-    private Programs.Outcome must(String commands) {
-        // A file keeps the characters that Java cannot put into an argument in every locale.
-        Path script = bench.cluster.newFile("commands" + scripts++, commands.getBytes(StandardCharsets.UTF_8));
-        Programs.Outcome outcome = bench.shell(". " + script);
-        assertThat(outcome.exit()).as(outcome.errors()).isZero();
-        return outcome;
+        bench.must(commands(said));
     }
 
     private Connection connect(String database) throws SQLException {

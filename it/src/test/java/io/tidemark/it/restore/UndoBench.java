@@ -7,6 +7,7 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A server with a backup, on which tests make mistakes, and undo them with {@code extract --undo} and psql. */
 final class UndoBench implements AutoCloseable {
@@ -21,16 +24,27 @@ final class UndoBench implements AutoCloseable {
     final PostgresServer server;
     final Path files;
     final Path pgDump;
+    final Path scratch;
 
     private final TestEnvironment environment;
     private final Path psql;
-    private final Path scratch;
+    private int scripts;
 
     UndoBench(TestEnvironment environment, Cluster cluster) throws SQLException {
         this(environment, cluster, 1);
     }
 
     UndoBench(TestEnvironment environment, Cluster cluster, int segmentMegabytes, String... initdb)
+            throws SQLException {
+        this(environment, cluster, Map.of("max_prepared_transactions", "2"), segmentMegabytes, initdb);
+    }
+
+    UndoBench(
+            TestEnvironment environment,
+            Cluster cluster,
+            Map<String, String> settings,
+            int segmentMegabytes,
+            String... initdb)
             throws SQLException {
         this.environment = environment;
         this.cluster = cluster;
@@ -41,7 +55,7 @@ final class UndoBench implements AutoCloseable {
         cluster.initRepositories();
         List<String> options = new ArrayList<>(List.of(initdb));
         options.add("--wal-segsize=" + segmentMegabytes);
-        server = cluster.newServer(Map.of("max_prepared_transactions", "2"), options.toArray(String[]::new));
+        server = cluster.newServer(settings, options.toArray(String[]::new));
         server.start();
         cluster.backup(server);
     }
@@ -90,6 +104,45 @@ final class UndoBench implements AutoCloseable {
                         List.of("/bin/sh", "-c", "PATH=" + psql.getParent() + ":$PATH; " + command),
                         files,
                         Duration.ofMinutes(10));
+    }
+
+    /** Runs {@code extract} with the connection and the pg_dump that the printed commands need. */
+    Programs.Outcome rescue(int exit, String... options) throws SQLException {
+        List<String> words = new ArrayList<>(List.of(options));
+        if (!words.contains("--undo")) {
+            words.add("--pg-dump=" + pgDump);
+        }
+        words.add("--set=cluster.prod.connection=" + cluster.connection(server));
+        Programs.Outcome outcome = extract(exit, words.toArray(String[]::new));
+        System.out.println(outcome.said());
+        return outcome;
+    }
+
+    /** Returns the commands at the end of a report. */
+    static String commands(String said) {
+        return said.substring(said.indexOf("\nnext ") + "\nnext ".length())
+                .replaceFirst("^ *(where|to add) [a-z ]+: ", "")
+                .replaceFirst("\nnote .*", "");
+    }
+
+    /** Runs the commands at the end of a report, which must succeed. */
+    Programs.Outcome load(Programs.Outcome report) {
+        return must(commands(report.output()));
+    }
+
+    /** Runs the command in the hint of a refusal, and then the commands that this one prints. */
+    void follow(Programs.Outcome refusal) {
+        Matcher hint = Pattern.compile("(?s)HINT:.*?tidemark (extract [^`\n]*)").matcher(refusal.errors());
+        assertThat(hint.find()).as(refusal.errors()).isTrue();
+        load(must(cluster.product().launcher() + " " + hint.group(1)));
+    }
+
+    Programs.Outcome must(String commands) {
+        // A file keeps the characters that Java cannot put into an argument in every locale.
+        Path script = cluster.newFile("commands" + scripts++, commands.getBytes(StandardCharsets.UTF_8));
+        Programs.Outcome outcome = shell(". " + script);
+        assertThat(outcome.exit()).as(commands + outcome.errors()).isZero();
+        return outcome;
     }
 
     Programs.Outcome psql(String file, String... options) {
