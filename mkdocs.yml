@@ -83,6 +83,7 @@ nav:
       - recover/instant.md
       - Rehearse: recover/rehearse.md
       - Extract a table: recover/extract.md
+      - Extract a schema: recover/schema.md
       - Extract a database: recover/database.md
       - recover/undo.md
       - Copies and standbys: recover/copies.md

@@ -8,6 +8,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.PausedBackup;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.Repositories;
 import io.tidemark.it.cluster.Standby;
 import io.tidemark.it.cluster.TestEnvironment;
@@ -282,7 +283,8 @@ final class OrdinarySitesTest {
     @Test
     void pgTde_withoutAKeyYet_withoutEncryptedWal_andAfterItsRemoval_isNoFault() throws Exception {
         try (Cluster cluster = Cluster.encrypted(environment).withKeysSetUpLater()) {
-            PostgresServer server = started(cluster, Map.of("shared_preload_libraries", "pg_tde"));
+            PostgresServer server =
+                    started(cluster, Map.of("shared_preload_libraries", "pg_tde", PgTde.ENFORCE, "off"));
             requireWholeInEveryWay(cluster, server);
 
             server.start();

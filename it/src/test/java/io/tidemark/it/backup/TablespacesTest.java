@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.IntegrityCheck;
 import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
@@ -47,7 +48,7 @@ final class TablespacesTest {
             Cluster.execute(session, "CREATE TABLESPACE fast LOCATION '" + tablespace + "'");
             ledger.create(session);
             Cluster.execute(session, "ALTER TABLE account SET TABLESPACE fast");
-            Cluster.execute(session, "ALTER INDEX account_pkey SET TABLESPACE fast");
+            Cluster.execute(session, PgTde.UNENFORCED + "ALTER INDEX account_pkey SET TABLESPACE fast");
             ledger.write(session, 60);
         }
         online = Cluster.label(cluster.backup(server));

@@ -67,6 +67,7 @@ public final class Cluster implements AutoCloseable {
     private String root = "";
     private String keys;
     private @Nullable PgTde tde;
+    private @Nullable Path ownPostgres;
     private boolean keysLater;
     private boolean hasTestClock;
     private Warnings warnings = new Warnings(ExpectedWarnings.ofThisScenario());
@@ -135,6 +136,14 @@ public final class Cluster implements AutoCloseable {
     public Cluster withPgTde() {
         tde = PgTde.installed();
         major = tde.major();
+        return this;
+    }
+
+    /** Lets the servers of this cluster run from another installation, without pg_tde. Call this before the first one is made. */
+    public Cluster withPostgres(Path installation) {
+        tde = null;
+        ownPostgres = installation;
+        major = PgTde.majorOf(installation);
         return this;
     }
 
@@ -515,6 +524,9 @@ public final class Cluster implements AutoCloseable {
                 "off",
                 "log_min_messages",
                 "info"));
+        if (tde != null) {
+            all.put(PgTde.ENFORCE, "on");
+        }
         all.putAll(settings);
         if (tde != null && !keysLater) {
             newDirectory("ring");
@@ -574,6 +586,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns the installation whose programs run this cluster's servers of a major version. */
     public Path postgres(int version) {
+        if (ownPostgres != null) {
+            return ownPostgres;
+        }
         return tde == null
                 ? environment.postgres(version)
                 : olderTde.getOrDefault(version, tde).installation();
@@ -581,7 +596,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns the directory of a psql and a pg_dump that fit this cluster's servers. */
     public Path clients() {
-        return major > DEFAULT && tde != null ? postgres(major).resolve("bin") : PostgresClients.programs();
+        return ownPostgres != null || (major > DEFAULT && tde != null)
+                ? postgres(major).resolve("bin")
+                : PostgresClients.programs();
     }
 
     TestEnvironment environment() {

@@ -24,6 +24,15 @@ import org.opentest4j.TestAbortedException;
 public record PgTde(Path installation) {
     public static final String OTHER_KEY = "elsewhere";
 
+    /** This setting is on in every cluster with pg_tde, as its guides and {@code check} advise. */
+    public static final String ENFORCE = "pg_tde.enforce_encryption";
+
+    /**
+     * Begins the statements with which a test makes a plain table, or alters a sequence, a view or an index. pg_tde would refuse these.
+     * Servers without pg_tde accept the setting too.
+     */
+    public static final String UNENFORCED = "SET " + ENFORCE + " = off; ";
+
     /** @throws TestAbortedException if no installation is configured */
     public static PgTde installed() {
         return named("tidemark.pg_tde", "PostgreSQL");
@@ -43,6 +52,10 @@ public record PgTde(Path installation) {
     }
 
     int major() {
+        return majorOf(installation);
+    }
+
+    static int majorOf(Path installation) {
         ProcessBuilder postgres =
                 new ProcessBuilder(installation.resolve("bin/postgres").toString(), "--version");
         try (Scanner said = new Scanner(postgres.start().getInputStream(), StandardCharsets.UTF_8)) {

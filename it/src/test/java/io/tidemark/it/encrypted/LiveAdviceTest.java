@@ -36,6 +36,7 @@ final class LiveAdviceTest {
                 });
                 Connection session = live.server.connect()) {
             Cluster cluster = live.cluster;
+            live.sql("ALTER DATABASE postgres SET " + PgTde.ENFORCE + " = off");
             live.sql("SELECT pg_tde_add_global_key_provider_file('inside', 'inside.per')");
             live.rotate("second", "inside");
             cluster.backup(live.server);

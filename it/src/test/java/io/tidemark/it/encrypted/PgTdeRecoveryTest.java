@@ -3,6 +3,7 @@ package io.tidemark.it.encrypted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -95,6 +96,7 @@ final class PgTdeRecoveryTest {
     @Test
     void encryptionThatWasSwitchedOnAfterTheBackup_staysOn() throws Exception {
         try (LiveCluster live = new LiveCluster(environment).withKeys()) {
+            live.restartWith(PgTde.ENFORCE, "off");
             live.cluster.backup(live.server);
             live.server.configure(Map.of("pg_tde.cipher", "aes_256", "pg_tde.enforce_encryption", "on"));
             live.withEncryptedWal().insert(100);
@@ -164,7 +166,8 @@ final class PgTdeRecoveryTest {
     @Test
     void backupReport_countsTheUsersTables_andADamagedProviderIsAFault() throws Exception {
         try (LiveCluster live = new LiveCluster(environment).withKeys()) {
-            live.sql("CREATE TABLE plain (id int PRIMARY KEY, content text); INSERT INTO plain VALUES (1, '')");
+            live.sql(PgTde.UNENFORCED
+                    + "CREATE TABLE plain (id int PRIMARY KEY, content text); INSERT INTO plain VALUES (1, '')");
             live.sql("VACUUM FULL pg_class, pg_proc, pg_description");
 
             assertThat(live.cluster.backup(live.server).output()).contains("not encrypted 1 table on the server");

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Takes one table out of the small restore, and out of the whole database. Both must have the same rows, and these must be the ledger's. So must those in a dump of the database. */
+/** Takes one table out of the small restore, and out of the whole database. Both must have the same rows, and these must be the ledger's. So must those in a dump of the database, and of the schema. */
 final class ExtractStep {
     private static final int NEWEST_OF_USUAL_CLIENTS = 17;
     private static final Pattern COPY = Pattern.compile("(?ms)^COPY public\\.(\\w+) [^\n]*\n(.*?)^\\\\\\.$");
@@ -47,14 +47,17 @@ final class ExtractStep {
         assertThat(small.result().get("wholeDatabase"))
                 .as("why the small restore did not suffice")
                 .isNull();
-        assertThat(dumped(history, options))
-                .as("the tables in the dump of the database")
-                .isEqualTo(target.expected().get(0).contents().tables());
+        for (String what : List.of("--database=postgres", "--schema=postgres.public")) {
+            assertThat(dumped(history, what, options))
+                    .as("the tables in the dump with " + what)
+                    .isEqualTo(target.expected().get(0).contents().tables());
+        }
         history.note("extracted " + table + " without " + (whole.bytes() - small.bytes()) + " bytes");
     }
 
     /** Lets pg_restore print the rows, because a load would change the history. */
-    private static Map<String, Map<Integer, String>> dumped(History history, List<String> options) throws IOException {
+    private static Map<String, Map<Integer, String>> dumped(History history, String what, List<String> options)
+            throws IOException {
         Cluster cluster = history.production().cluster();
         Path clients = cluster.major() > NEWEST_OF_USUAL_CLIENTS && !cluster.isEncrypted()
                 ? PostgresClients.installation(cluster.major()).resolve("bin")
@@ -62,7 +65,7 @@ final class ExtractStep {
         Path directory = cluster.newDirectory(history.production().newName("dump"));
         Path file = directory.resolve("postgres.dump");
         List<String> words = History.words(
-                List.of("extract", "--database=postgres", "--allow-plaintext-file", "--json"),
+                List.of("extract", what, "--allow-plaintext-file", "--json"),
                 "--out=" + file,
                 "--pg-dump=" + clients.resolve("pg_dump"));
         words.addAll(options);

@@ -50,6 +50,7 @@ final class ChartTde implements AutoCloseable {
         PgTde.rotate(session, "first", "ring");
         Cluster.execute(session, "ALTER SYSTEM SET pg_tde.wal_encrypt = on");
         Cluster.execute(session, "ALTER SYSTEM SET default_table_access_method = tde_heap");
+        Cluster.execute(session, "ALTER SYSTEM SET " + PgTde.ENFORCE + " = on");
         return Map.of(
                 "keyring", Files.readString(pod.volume("tde").resolve("keyring"), StandardCharsets.ISO_8859_1),
                 "client.crt", Files.readString(kms.pki().file("client-alice.crt")),

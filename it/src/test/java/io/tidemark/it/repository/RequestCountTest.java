@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.ClusterCommands;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -129,7 +130,7 @@ final class RequestCountTest {
 
     private List<String> incrementalBackup(String rounds, String... options) throws SQLException {
         try (Connection session = server.connect()) {
-            Cluster.execute(session, "CREATE TABLE changes_the_catalog (id int) USING heap");
+            Cluster.execute(session, PgTde.UNENFORCED + "CREATE TABLE changes_the_catalog (id int) USING heap");
         }
         rounds.lines()
                 .map(line -> ENCRYPTED ? line : line.replaceFirst(" [|].*", ""))

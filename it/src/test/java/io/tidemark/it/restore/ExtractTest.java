@@ -3,6 +3,7 @@ package io.tidemark.it.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -99,7 +100,7 @@ final class ExtractTest {
                 }
                 for (String file : List.of("rows.sql", "partition.sql", "table.sql")) {
                     Cluster.execute(session, file.equals("table.sql") ? "DROP TABLE n" : "TRUNCATE n RESTART IDENTITY");
-                    Cluster.execute(session, "ALTER SEQUENCE \"it's $$ shared\" RESTART");
+                    Cluster.execute(session, PgTde.UNENFORCED + "ALTER SEQUENCE \"it's $$ shared\" RESTART");
                     psql("-f", file);
                     assertThat(
                                     Cluster.text(

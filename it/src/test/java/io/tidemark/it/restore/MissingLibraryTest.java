@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -80,7 +81,7 @@ final class MissingLibraryTest {
 
     private static void run(PostgresServer origin, String database, String statements) throws SQLException {
         try (Connection session = origin.connect(database)) {
-            Cluster.execute(session, "SET default_table_access_method = heap; " + statements);
+            Cluster.execute(session, PgTde.UNENFORCED + "SET default_table_access_method = heap; " + statements);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -147,7 +148,9 @@ final class RealSchemaTest {
     void droppedTablesAndPartitions_comeBackWithViewsAndForeignKeys_andTheRestIsNamed() {
         String copy = copyOfCrm("dropped", DROP);
 
-        assertSucceeds(load(copy, "-1", "-c", "SET ROLE app", "-f", "tables.sql"));
+        // pg_tde would refuse to attach the first partition of a table.
+        String privilege = cluster.isEncrypted() ? "GRANT SET ON PARAMETER " + PgTde.ENFORCE + " TO app; " : "";
+        assertSucceeds(load(copy, "-1", "-c", privilege + "SET ROLE app", "-f", "tables.sql"));
 
         assertSameAsCrm(
                 copy,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
@@ -78,7 +79,8 @@ final class SmallRestoreTest {
                     "ALTER TABLE one RENAME TO swapped; ALTER TABLE other RENAME TO one",
                     "ALTER TABLE old_name RENAME TO new_name",
                     "ALTER SCHEMA far RENAME TO near",
-                    "ALTER TABLE parent ATTACH PARTITION part FOR VALUES FROM (0) TO (1000)",
+                    PgTde.UNENFORCED + "ALTER TABLE parent ATTACH PARTITION part FOR VALUES FROM (0) TO (1000); RESET "
+                            + PgTde.ENFORCE,
                     "VACUUM FULL pg_class, pg_namespace, pg_inherits, pg_depend, pg_attribute, pg_rewrite, pg_largeobject",
                     "ALTER TABLE child INHERIT ancestor");
             List<String> tables = new ArrayList<>(first.subList(0, 7));
@@ -135,7 +137,7 @@ final class SmallRestoreTest {
                 Connection admin = made.server.connect()) {
             try (Connection session = newDatabase("model")) {
                 // pg_tde cannot copy or move the files of encrypted tables.
-                Cluster.execute(session, "SET default_table_access_method = heap");
+                Cluster.execute(session, PgTde.UNENFORCED + "SET default_table_access_method = heap");
                 create(session, List.of("item"));
                 Cluster.execute(session, FILLER);
             }

@@ -104,6 +104,7 @@ final class PatroniTest {
             Cluster.execute(session, "CREATE EXTENSION pg_tde");
             Cluster.execute(session, "SELECT pg_tde_add_global_key_provider_file('ring', '" + cluster.keyRing() + "')");
             PgTde.rotate(session, "first", "ring");
+            Cluster.execute(session, "ALTER DATABASE postgres SET " + PgTde.ENFORCE + " = on");
             nodes.control(
                     "",
                     "edit-config",

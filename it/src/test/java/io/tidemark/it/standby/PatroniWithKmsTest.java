@@ -121,6 +121,7 @@ final class PatroniWithKmsTest {
                 () -> must("db1", "patronictl list").contains("Pending restart"));
         assertThat(follow("3. Set up"))
                 .contains("archive-get --standby", "patroni replica", "tidemark-waldump", "slots: {'tidemark'");
+        must("db1", "psql -c 'ALTER DATABASE postgres SET pg_tde.enforce_encryption = on'");
         must("db1", "psql -c 'CREATE TABLE written (id integer PRIMARY KEY)'");
         startService("db1");
         addOtherNodes();

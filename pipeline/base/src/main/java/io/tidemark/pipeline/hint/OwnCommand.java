@@ -67,6 +67,20 @@ public record OwnCommand(List<String> words) {
                 words.stream().filter(word -> !List.of(flags).contains(word)).toList());
     }
 
+    /** Returns the command without some options that take one value each. */
+    public OwnCommand withoutValuesOf(String... options) {
+        List<String> kept = new ArrayList<>();
+        for (int at = 0; at < words.size(); at++) {
+            String[] word = words.get(at).split("=", 2);
+            if (!List.of(options).contains(word[0])) {
+                kept.add(words.get(at));
+            } else if (word.length == 1) {
+                at++;
+            }
+        }
+        return new OwnCommand(kept);
+    }
+
     /** Returns the end of a hint: the whole command with these options, or only the options if the command cannot be shown. */
     public String offer(List<Option> options) {
         if (!canBeShown()) {

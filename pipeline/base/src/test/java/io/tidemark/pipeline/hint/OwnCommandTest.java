@@ -3,6 +3,7 @@ package io.tidemark.pipeline.hint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,5 +21,14 @@ final class OwnCommandTest {
     void offer_changesOnlyItsOption(String typed, String option, String value, String offered) {
         assertThat(new OwnCommand(List.of(typed.split(" ", -1))).offer(List.of(new OwnCommand.Option(option, value))))
                 .isEqualTo(offered);
+    }
+
+    @Test
+    void withoutValuesOf_removesEachUseOfTheOptions_inBothSpellings() {
+        OwnCommand typed = new OwnCommand(
+                List.of("extract", "--table", "a", "--yes", "--table=b=c", "--out", "x", "--time", "now"));
+
+        assertThat(typed.withoutValuesOf("--table", "--out").words())
+                .containsExactly("extract", "--yes", "--time", "now");
     }
 }

@@ -2,53 +2,71 @@ package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.DumpOperation;
 import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
 import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.dump.DatabaseExport;
+import io.tidemark.pipeline.restore.dump.Export;
+import io.tidemark.pipeline.restore.dump.SchemaExport;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code extract} for dumping a whole database. This class also runs the dump and prints its report. */
+/** The options of {@code extract} for dumping a whole database or schemas. This class also runs the dump and prints its report. */
 final class DumpOptions {
     private static final String DRY_RUN = "--dry-run";
 
     @Option(
+            names = "--schema",
+            paramLabel = "NAME",
+            description =
+                    "Write this schema with all its objects: acme, or with its database shop.acme; may be repeated. Default: that of --before 'drop schema NAME', unless --database or --load-as is given.")
+    List<String> schemas = List.of();
+
+    @Option(
             names = "--load-as",
             paramLabel = "NAME",
-            description = "For a whole database: the name that the printed commands give it. Default: its own.")
+            description =
+                    "For a whole database or one schema: the name that the printed commands give it. Default: its own.")
     @Nullable
     String loadAs;
 
     @Option(
             names = DRY_RUN,
             description =
-                    "For a whole database: write no dump, and only print the commands. With --out -, they load it through a pipe.")
+                    "For a whole database or schemas: write no dump, and only print the commands. With --out -, they load it through a pipe.")
     boolean dryRun;
 
     /**
      * The values of the other options of {@code extract}.
      *
-     * @param databases the value of {@code --database}; empty if it was not given
+     * @param databases the one that the options name; empty if they name none
+     * @param schemas empty for the whole database
      */
     record Wanted(
             List<String> databases,
+            List<WantedName> schemas,
             DatabaseExport.Output output,
             CopyScope scope,
             @Nullable Path pgDump,
@@ -62,13 +80,15 @@ final class DumpOptions {
     /**
      * What {@code --json} prints.
      *
+     * @param loadAs the name of the database, or that of the schema; null for several schemas
      * @param commands for a shell
      */
     record Result(
             @Nullable Path file,
             String format,
             String database,
-            String loadAs,
+            @Json.Inline SchemaExport.@Nullable Content content,
+            @Nullable String loadAs,
             long bytes,
             String encoding,
             List<String> roles,
@@ -82,18 +102,48 @@ final class DumpOptions {
 
     void requireUnused() {
         if (loadAs != null || dryRun) {
-            throw new UsageError("--load-as and --dry-run are only for a whole database");
+            throw new UsageError("--load-as and --dry-run are only for a whole database or a schema");
         }
     }
 
+    List<WantedName> namedSchemas() {
+        return schemas.stream()
+                .map(schema -> OptionText.parsed("--schema", schema, text -> WantedName.ofSchema(text, null)))
+                .toList();
+    }
+
+    /** Returns the schema of {@code --before 'drop schema NAME'}; empty for other targets. */
+    static Optional<WantedName> droppedSchema(TargetOptions target) {
+        return Optional.ofNullable(target.before)
+                .map(before -> UndoneStatement.parse(before).wanted())
+                .filter(wanted -> wanted.what() == WantedName.What.SCHEMA);
+    }
+
+    /** Without {@code --schema}, both {@code --database} and {@code --load-as} ask for the whole database, whatever was dropped. */
+    private List<WantedName> chosenSchemas(Wanted wanted, TargetOptions target, Console console) {
+        WantedName dropped = droppedSchema(target).orElse(null);
+        if (!wanted.schemas().isEmpty() || dropped == null) {
+            return wanted.schemas();
+        }
+        if (wanted.databases().isEmpty() && loadAs == null) {
+            return List.of(dropped);
+        }
+        console.remark("the whole database is written; to write only the schema, add --schema "
+                + ShellWord.of(dropped.toString()));
+        return List.of();
+    }
+
     void run(CommandContext given, ScratchOptions asked, Wanted wanted) {
-        if (wanted.databases().isEmpty() && asked.target.before == null) {
+        if (wanted.databases().isEmpty() && wanted.schemas().isEmpty() && asked.target.before == null) {
             throw new UsageError(
                     "Missing required option: '--table=NAME' or '--database=NAME'",
-                    "name the table or the whole database, or add --undo to reverse a transaction");
+                    "name the table or the whole database, or a schema with --schema, or add --undo to reverse a transaction");
         }
-        DatabaseExport export =
-                new DatabaseExport(wanted.output(), loadAs, dryRun ? DatabaseExport.Run.DRY : DatabaseExport.Run.REAL);
+        List<WantedName> chosen = chosenSchemas(wanted, asked.target, given.console());
+        DatabaseExport.Run run = dryRun ? DatabaseExport.Run.DRY : DatabaseExport.Run.REAL;
+        Export export = chosen.isEmpty()
+                ? new DatabaseExport(wanted.output(), loadAs, run)
+                : new SchemaExport(chosen, wanted.output(), loadAs, run);
         wanted.output().requireWritable();
         CommandContext context = wanted.file() == null && !dryRun ? besideTheDump(given, asked) : given;
         RehearsalRules rules = asked.rules(context, null);
@@ -101,13 +151,19 @@ final class DumpOptions {
             ScratchOptions.Aim aim = asked.aim(context, operation, wanted.databases());
             DumpOperation.Done done = new DumpOperation(
                             context.site(), operation, rules, asked.audience(context), wanted.scope())
-                    .run(ExtractOperation.inDatabase(aim.request(), aim.point()), export, wanted.pgDump());
+                    .run(
+                            chosen.isEmpty()
+                                    ? ExtractOperation.inDatabase(aim.request(), aim.point())
+                                    : ExtractCommand.inDatabase(aim, context.console()),
+                            export,
+                            wanted.pgDump());
             DatabaseExport.Dumped dumped = done.dumped();
             Result result = new Result(
                     wanted.file(),
                     "custom",
-                    done.database(),
-                    ServerEncoding.shown(dumped.load().name()),
+                    dumped.database(),
+                    dumped.content(),
+                    nameAfterLoad(dumped),
                     dumped.bytes(),
                     dumped.load().encoding(),
                     dumped.roles(),
@@ -126,6 +182,16 @@ final class DumpOptions {
                         dryRun ? context.console().text() : context.console().report(Weight.GOOD));
             }
         }
+    }
+
+    private @Nullable String nameAfterLoad(DatabaseExport.Dumped dumped) {
+        SchemaExport.Content content = dumped.content();
+        if (content == null) {
+            return ServerEncoding.shown(dumped.load().name());
+        }
+        return loadAs != null || content.schemas().size() > 1
+                ? loadAs
+                : content.schemas().get(0);
     }
 
     private static CommandContext besideTheDump(CommandContext context, ScratchOptions asked) {
@@ -162,10 +228,17 @@ final class DumpOptions {
 
     private void print(Result done, Output report) {
         Path file = done.file();
+        SchemaExport.Content content = done.content();
+        Long rows = content == null ? null : content.rows();
+        String what = (content == null
+                        ? ""
+                        : (content.schemas().size() == 1 ? "schema " : "schemas ")
+                                + String.join(", ", content.schemas()) + " of ")
+                + "database " + done.database() + (rows == null ? "" : " with " + Plural.of(rows, "row"));
         report.println(Printable.of(
                 dryRun
-                        ? "dry run     database " + done.database() + " was not written"
-                        : "extracted   database " + done.database() + ", " + Amounts.size(done.bytes())
+                        ? "dry run     " + what + " was not written"
+                        : "extracted   " + what + ", " + Amounts.size(done.bytes())
                                 + (file == null
                                         ? " on standard output. Give the dump to pg_restore as its input"
                                         : " in " + ShellWord.of(file))));
@@ -173,7 +246,8 @@ final class DumpOptions {
         report.println(Printable.of("privilege   a superuser"
                 + (done.roles().isEmpty() ? "" : "; these roles must exist: " + LostState.named(done.roles()))));
         if (loadAs == null) {
-            report.println("name        the commands change nothing if it is taken; --load-as NAME gives another");
+            report.println("name        the commands change nothing if it is taken; "
+                    + (content == null ? "" : "--schema NAME with ") + "--load-as NAME gives another");
         }
         // Only println breaks long lines.
         report.verbatim().print("next        " + done.commands() + "\n");

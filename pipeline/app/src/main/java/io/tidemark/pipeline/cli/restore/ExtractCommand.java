@@ -23,6 +23,7 @@ import io.tidemark.pipeline.restore.dump.DatabaseExport;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.ExportFile;
+import io.tidemark.pipeline.restore.scratch.RowsOutOfReach;
 import io.tidemark.pipeline.restore.scratch.TableExport;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,15 +37,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code extract}: writes tables or a database, as they were at a target, into a file. */
+/** The command {@code extract}: writes tables, schemas or a database, as they were at a target, into a file. */
 @Command(
         name = "extract",
-        header = "Gets a table or a database back, or undoes one transaction.",
+        header = "Gets a table, schema or database back; undoes a transaction.",
         description =
-                "Gets a table back: restores its files in a scratch directory, and writes the table into a file. Without --table, it writes a whole database for pg_restore. With --undo, it writes a script that reverses one transaction instead.",
+                "Gets a table back: restores its files in a scratch directory, and writes the table into a file. Without --table, it writes a schema or a whole database for pg_restore. With --undo, it writes a script that reverses one transaction instead.",
         footer = {
             "tidemark extract --undo --before 'delete from shop.orders' --out undo.sql",
             "tidemark extract --table shop.orders --before 'drop table shop.orders' --out orders.sql",
+            "tidemark extract --before 'drop schema acme' --out acme.dump",
             "tidemark extract --before 'drop database shop' --out shop.dump",
             "tidemark extract --table orders --before 'delete from orders' --data-only --out orders.sql",
             "tidemark extract --table crm.shop.orders --time '10 minutes ago' --format csv --out orders.csv"
@@ -61,14 +63,14 @@ public final class ExtractCommand implements Verb {
             names = "--out",
             paramLabel = "FILE",
             required = true,
-            description = "The new file. It gets mode 0600. For a whole database, - is standard output.")
+            description = "The new file. It gets mode 0600. For a schema or a whole database, - is standard output.")
     String out = "";
 
     @Option(
             names = "--database",
             paramLabel = "NAME",
             description =
-                    "The database to write, or that of the table. Default: the database that --before has found; without that, all are searched for the table.")
+                    "The database to write, or that of the table or the schema. Default: the database that --before has found; without that, all are searched for the table or the schema.")
     @Nullable
     String database;
 
@@ -85,7 +87,7 @@ public final class ExtractCommand implements Verb {
             names = "--format",
             paramLabel = "sql|csv|custom",
             description =
-                    "For tables, a script for psql or CSV with a header; the default is csv for a file *.csv, and otherwise sql. A whole database has pg_dump's custom format.")
+                    "For tables, a script for psql or CSV with a header; the default is csv for a file *.csv, and otherwise sql. A schema or a whole database has pg_dump's custom format.")
     @Nullable
     String format;
 
@@ -123,24 +125,37 @@ public final class ExtractCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
+        try {
+            return extract(context);
+        } catch (RowsOutOfReach why) {
+            throw new WholeDatabaseHint(typed(), out, undoing.undo ? asked.target : null).refusal(why);
+        }
+    }
+
+    private ExitCode extract(CommandContext context) {
+        List<WantedName> schemas = dumping.namedSchemas();
         List<WantedName> names = tables.stream()
                 .map(table -> OptionText.parsed("--table", table, text -> WantedName.ofRelation(text, null)))
                 .toList();
         List<String> named = Stream.concat(
                         Stream.ofNullable(database),
-                        names.stream().map(WantedName::database).filter(Objects::nonNull))
+                        Stream.concat(names.stream(), schemas.stream())
+                                .map(WantedName::database)
+                                .filter(Objects::nonNull))
                 .distinct()
                 .toList();
         if (named.size() > 1) {
             throw new UsageError(
-                    "the tables must be in one database, not in " + String.join(" and ", named),
+                    "the " + (schemas.isEmpty() ? "tables" : "schemas") + " must be in one database, not in "
+                            + String.join(" and ", named),
                     "run the command for each");
         }
-        if (isForDatabase()) {
+        if (isForDump()) {
             DatabaseExport.Output output = out.equals("-")
                     ? new DatabaseExport.ToStream(context.console().out().verbatim(), plaintext())
                     : new DatabaseExport.ToFile(file(context));
-            dumping.run(context, asked, new DumpOptions.Wanted(named, output, scope(), pgDump(context), typed()));
+            dumping.run(
+                    context, asked, new DumpOptions.Wanted(named, schemas, output, scope(), pgDump(context), typed()));
             return ExitCode.DONE;
         }
         dumping.requireUnused();
@@ -165,17 +180,32 @@ public final class ExtractCommand implements Verb {
         return ExitCode.DONE;
     }
 
-    /** A file *.sql or *.csv shows that the user has forgotten --table. */
-    private boolean isForDatabase() {
+    /** A file *.sql or *.csv shows that the user has forgotten --table, or expects a schema in a format that it cannot have. */
+    private boolean isForDump() {
         boolean isPossible = !undoing.isAsked() && tables.isEmpty() && !dataOnly;
-        if (!"custom".equals(format)) {
-            return isPossible && format == null && !out.matches("(?is).*\\.(sql|csv)");
-        }
-        if (!isPossible) {
+        if (!isPossible && !dumping.schemas.isEmpty()) {
             throw new UsageError(
-                    "--format custom writes a whole database, so --table, --data-only and --undo have no meaning with it");
+                    "--schema writes whole schemas, so --table, --data-only and --undo have no meaning with it",
+                    "the name of a table has its schema: --table SCHEMA.TABLE");
         }
-        return true;
+        if ("custom".equals(format)) {
+            if (!isPossible) {
+                throw new UsageError(
+                        "--format custom writes a whole database or schemas, so --table, --data-only and --undo have no meaning with it");
+            }
+            return true;
+        }
+        boolean isCustom = format == null && !out.matches("(?is).*\\.(sql|csv)");
+        if (isPossible
+                && !isCustom
+                && (!dumping.schemas.isEmpty()
+                        || DumpOptions.droppedSchema(asked.target).isPresent())) {
+            throw new UsageError(
+                    "a schema is written in pg_dump's custom format, and not as a script or CSV",
+                    (format == null ? "" : "leave --format out, and ") + "give --out "
+                            + ShellWord.of(WholeDatabaseHint.dumpBeside(out)) + "; or name single tables with --table");
+        }
+        return isPossible && isCustom;
     }
 
     private ExportFile.Plaintext plaintext() {

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.restore.dump.DatabaseExport;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the commands that load the dump of a database, for a shell. */
+/** Writes the commands that load the dump of a database or of schemas, for a shell. */
 final class LoadCommands {
     static final String INDENT = " ".repeat(12);
 
@@ -45,14 +46,29 @@ final class LoadCommands {
         String existing = load.name().equals("postgres") ? "template1" : "postgres";
         String createdb = program("createdb") + " --maintenance-db=" + word(PsqlCommand.conninfo(connection, existing))
                 + " " + words(load.createdb()) + " -- " + word(load.name());
-        String pgRestore = (writer == null ? "" : words(writer) + " | ") + program("pg_restore") + " " + database()
-                + (load.fitsOneTransaction() ? " --single-transaction" : " --exit-on-error")
-                + (file == null ? "" : " " + word(file.toString()));
-        return String.join(" &&\n" + INDENT, createdb, psql(load.before()), pgRestore, psql(load.after()));
+        String pgRestore =
+                (writer == null ? "" : words(writer) + " | ") + program("pg_restore") + " " + database(load.settings())
+                        + (load.fitsOneTransaction() ? " --single-transaction" : " --exit-on-error")
+                        + (file == null ? "" : " " + word(file.toString()));
+        List<String> commands = new ArrayList<>();
+        if (!load.createdb().isEmpty()) {
+            commands.add(createdb);
+        }
+        if (!load.before().isEmpty()) {
+            commands.add(psql(load.before()));
+        }
+        commands.add(pgRestore);
+        if (!load.after().isEmpty()) {
+            commands.add(psql(load.after()));
+        }
+        return String.join(" &&\n" + INDENT, commands);
     }
 
-    private String database() {
-        return "-d " + word(PsqlCommand.conninfo(connection, load.name()));
+    /** The settings are part of the connection, because its own options would win over PGOPTIONS. */
+    private String database(List<String> settings) {
+        Map<String, String> words = new TreeMap<>(connection);
+        settings.forEach(setting -> words.merge("options", "-c" + setting, (own, more) -> own + " " + more));
+        return "-d " + word(PsqlCommand.conninfo(words, load.name()));
     }
 
     /** The statements have the bytes of the catalogs, which the server must not convert from the terminal's encoding. */
@@ -60,7 +76,7 @@ final class LoadCommands {
         boolean isAscii = statements.stream().flatMapToInt(String::chars).allMatch(c -> c < 0x80);
         return (isAscii ? "" : "PGCLIENTENCODING=" + load.encoding() + " ") + program("psql")
                 + " -X -q -1 -v ON_ERROR_STOP=1 "
-                + database()
+                + database(List.of())
                 + statements.stream()
                         .map(statement -> " \\\n" + INDENT + "  -c " + word(statement))
                         .collect(Collectors.joining());

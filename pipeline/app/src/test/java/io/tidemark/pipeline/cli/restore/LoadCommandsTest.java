@@ -36,6 +36,7 @@ final class LoadCommandsTest {
                 "UTF8",
                 List.of(),
                 List.of("A"),
+                List.of(),
                 /* fitsOneTransaction= */ false,
                 List.of("B"),
                 List.of("boss"));

@@ -20,6 +20,9 @@ import java.util.stream.IntStream;
  * a key of pg_tde. All texts have the bytes of the catalogs, as {@link ServerEncoding#SQL_ASCII} decodes them. Blocks.
  */
 final class DatabaseDefinition {
+    /** One transaction keeps a lock on each object that it creates. With PostgreSQL's defaults, a server has about 8000 for all sessions. */
+    private static final int MOST_OBJECTS_OF_A_TRANSACTION = 1000;
+
     private static final String HERE = "(SELECT oid FROM pg_database WHERE datname = current_database())";
 
     /** The names of the columns for the locale depend on the version. */
@@ -70,10 +73,24 @@ final class DatabaseDefinition {
     private List<List<String>> rows(String query) {
         return awaitList(session.rows(query)).stream()
                 .map(row -> IntStream.range(0, row.columns().size())
-                        .mapToObj(column -> ServerEncoding.SQL_ASCII.decode(
-                                session.encoding().encode(Objects.toString(row.text(column), ""))))
+                        .mapToObj(column -> bytesOf(Objects.toString(row.text(column), "")))
                         .toList())
                 .toList();
+    }
+
+    /** Returns a text of the session in the form that all texts of this class have. */
+    String bytesOf(String text) {
+        return ServerEncoding.SQL_ASCII.decode(session.encoding().encode(text));
+    }
+
+    /** Returns the superusers that can log in. */
+    List<String> superusers() {
+        return texts("SELECT rolname FROM pg_roles WHERE rolsuper AND rolcanlogin ORDER BY oid");
+    }
+
+    /** @param objects a query for the number of objects that a load creates */
+    boolean fitsOneTransaction(String objects) {
+        return Long.parseLong(texts(objects).get(0)) <= MOST_OBJECTS_OF_A_TRANSACTION;
     }
 
     /** Returns the first column of a query. */

@@ -1,13 +1,14 @@
 package io.tidemark.pipeline.restore.dump;
 
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
+import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.PostgresConnection;
-import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.scratch.ClosedDatabases;
+import io.tidemark.pipeline.restore.scratch.EnforcedEncryption;
 import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.PgDump;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
@@ -20,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,24 +28,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param newName the name under which it is loaded; null for its own
  */
-public record DatabaseExport(Output output, @Nullable String newName, Run run) {
-    /** One transaction keeps a lock on each object that it creates. With PostgreSQL's defaults, a server has about 8000 for all sessions. */
-    private static final int MOST_OBJECTS_OF_A_TRANSACTION = 1000;
-
+public record DatabaseExport(Output output, @Nullable String newName, Run run) implements Export {
+    private static final String OF_USERS = "oid >= 16384";
     private static final String OBJECTS =
             "SELECT (SELECT count(*) FROM pg_class WHERE oid >= 16384) + (SELECT count(*) FROM pg_largeobject_metadata)";
     private static final String TABLES = "SELECT oid FROM pg_class WHERE relkind = 'r' AND relpersistence = 'p'";
-    private static final String SUPERUSERS = "SELECT rolname FROM pg_roles WHERE rolsuper AND rolcanlogin ORDER BY oid";
     private static final String PG_TDE =
             "SELECT nspname FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace WHERE extname = 'pg_tde'";
-    private static final String UNLOGGED =
-            "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'r' AND relpersistence = 'u' ORDER BY 1";
     private static final String SUBSCRIPTIONS =
             "SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = current_database() ORDER BY 1";
-    private static final String OF_EXTENSIONS = """
-        SELECT c.oid::regclass::text FROM pg_class c JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'
-        JOIN pg_extension e ON e.oid = refobjid
-        WHERE relkind = 'r' AND c.oid <> ALL (coalesce(extconfig, '{}')) AND pg_relation_size(c.oid) > 0 ORDER BY 1""";
+    private static final String ENFORCED_BY_DATABASE = "SELECT name FROM pg_settings WHERE name = '"
+            + EnforcedEncryption.SETTING + "' AND setting = 'on' AND source = 'database'";
+    private static final String TIMESCALE = " FROM pg_extension WHERE extname = 'timescaledb'";
 
     /** Whether the dump is written. */
     public enum Run {
@@ -93,9 +87,11 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) {
     /**
      * How a superuser loads the dump. The texts have the bytes of the catalogs, as {@link ServerEncoding#SQL_ASCII} decodes them.
      *
-     * @param createdb the options of that program
+     * @param name of the database into which the dump is loaded
+     * @param createdb the options of that program; empty if the database must exist
      * @param before statements for the new database, before pg_restore
-     * @param after the same after it
+     * @param settings for the session of pg_restore, as {@code name=value}
+     * @param after statements for the time after it
      * @param superusers those that could log in at the target
      */
     public record Load(
@@ -103,6 +99,7 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) {
             String encoding,
             List<String> createdb,
             List<String> before,
+            List<String> settings,
             boolean fitsOneTransaction,
             List<String> after,
             List<String> superusers) {}
@@ -110,10 +107,21 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) {
     /**
      * @param bytes 0 after a dry run
      * @param roles these must exist for the load
+     * @param content null for a whole database
      */
-    public record Dumped(long bytes, List<String> roles, List<String> notes, Load load) {}
+    public record Dumped(
+            String database,
+            long bytes,
+            List<String> roles,
+            List<String> notes,
+            Load load,
+            SchemaExport.@Nullable Content content) {}
 
     public DatabaseExport {
+        requireName(newName);
+    }
+
+    static void requireName(@Nullable String newName) {
         if (newName != null
                 && (newName.isEmpty() || newName.getBytes(StandardCharsets.UTF_8).length > ServerEncoding.NAME_BYTES)) {
             throw new UsageError(
@@ -121,8 +129,14 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) {
         }
     }
 
-    /** @param keys null without pg_tde */
-    public Dumped run(ScratchServer server, String database, Path pgDump, @Nullable DatabaseKeys keys) {
+    @Override
+    public List<WantedName> schemas() {
+        return List.of();
+    }
+
+    @Override
+    public Dumped run(ScratchServer server, Path pgDump, @Nullable DatabaseKeys keys) {
+        String database = server.wantedDatabases().get(0);
         // Administrators often close a database before they drop it.
         boolean isClosed = !server.databases().contains(database);
         try (ClosedDatabases unused = ClosedDatabases.open(server)) {
@@ -144,40 +158,51 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) {
         }
     }
 
-    private Dumped dumped(PostgresConnection session, PgDump dump, @Nullable DatabaseKeys keys, List<String> notes) {
+    private Dumped dumped(PostgresConnection session, PgDump dump, @Nullable DatabaseKeys keys, List<String> said) {
         DatabaseDefinition definition = new DatabaseDefinition(session);
-        note(notes, "unlogged tables come back empty: ", definition.texts(UNLOGGED));
-        note(
-                notes,
-                "these tables belong to extensions, and get only the rows that CREATE EXTENSION writes: ",
-                definition.texts(OF_EXTENSIONS));
-        note(notes, "subscriptions come back disabled: ", definition.texts(SUBSCRIPTIONS));
-        KeyStatements key = keyStatements(definition, keys, notes);
+        Notes notes = new Notes(session, said);
+        notes.addTablesWithoutRows(OF_USERS);
+        notes.add("subscriptions come back disabled: ", SUBSCRIPTIONS);
+        KeyStatements key = keyStatements(definition, keys, said);
+        // The database's own settings come back only after the load.
+        String enforced = definition.texts(ENFORCED_BY_DATABASE).isEmpty() ? EnforcedEncryption.IS_ON : "true";
+        EncryptedLoad encrypted = definition.texts(PG_TDE).isEmpty()
+                ? EncryptedLoad.NONE
+                : EncryptedLoad.of(session, OF_USERS, enforced, notes);
         String name = newName == null ? definition.name() : newName;
+        String alter = "ALTER DATABASE " + SqlText.quoted(name);
         // Only superusers can connect until the database is complete, and has its privileges.
-        String closing = "ALTER DATABASE " + SqlText.quoted(name) + " CONNECTION LIMIT 0";
+        List<String> before = new ArrayList<>(List.of(alter + " CONNECTION LIMIT 0"));
+        before.addAll(key.before());
+        List<String> after = new ArrayList<>(key.after());
+        if (notes.add(
+                "the server that loads the dump must install this version of TimescaleDB by default: ",
+                "SELECT extversion" + TIMESCALE)) {
+            // This is the setting of timescaledb_pre_restore(), which needs the extension. Without it, no chunk can be
+            // loaded.
+            before.add(alter + " SET timescaledb.restoring = on");
+            after.addAll(definition.texts(
+                    "SELECT format('SELECT %s.timescaledb_post_restore()', extnamespace::regnamespace)" + TIMESCALE));
+        }
+        after.addAll(encrypted.after());
+        after.addAll(definition.statements(name));
         Load load = new Load(
                 name,
                 session.encoding().name(),
                 definition.optionsOfCreatedb(),
-                Stream.concat(Stream.of(closing), key.before().stream()).toList(),
-                Long.parseLong(definition.texts(OBJECTS).get(0)) <= MOST_OBJECTS_OF_A_TRANSACTION,
-                Stream.concat(key.after().stream(), definition.statements(name).stream())
-                        .toList(),
-                definition.texts(SUPERUSERS));
+                before,
+                encrypted.settings(),
+                definition.fitsOneTransaction(OBJECTS),
+                after,
+                definition.superusers());
         List<String> roles =
                 definition.roles().stream().map(ServerEncoding::shown).toList();
         if (run == Run.DRY) {
-            return new Dumped(0, roles, notes, load);
+            return new Dumped(dump.database(), 0, roles, said, load, null);
         }
         dump.server().requireFilesOf(session, definition.texts(TABLES));
-        return new Dumped(write(dump), roles, notes, load);
-    }
-
-    private static void note(List<String> notes, String text, List<String> names) {
-        if (!names.isEmpty()) {
-            notes.add(text + ServerEncoding.shown(LostState.named(names)));
-        }
+        return new Dumped(
+                dump.database(), write(dump, List.of(), PgDump.Witness.NONE, output), roles, said, load, null);
     }
 
     private KeyStatements keyStatements(
@@ -208,18 +233,23 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) {
         return statements;
     }
 
-    private long write(PgDump dump) {
+    /**
+     * Returns the length of the dump.
+     *
+     * @param selection options of pg_dump; empty for the whole database
+     */
+    static long write(PgDump dump, List<String> selection, PgDump.Witness witness, Output output) {
         if (output instanceof ToFile to) {
             try {
                 Path partial = to.file().begin(dump.server().place());
-                dump.archive(partial);
+                dump.archive(selection, witness, partial);
                 return to.file().publish(partial);
             } catch (IOException e) {
                 throw to.file().notWritten(e);
             }
         }
         try {
-            return dump.archive(((ToStream) output).stream());
+            return dump.archive(selection, witness, ((ToStream) output).stream());
         } catch (IOException e) {
             throw new StoreFailed("cannot write the dump to standard output: " + SystemWords.of(e), e);
         }

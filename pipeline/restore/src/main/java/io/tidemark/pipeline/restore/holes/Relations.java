@@ -105,7 +105,7 @@ final class Relations {
                 columns.slice().order(ByteOrder.LITTLE_ENDIAN).getInt(at));
     }
 
-    /** Returns the OIDs of the relations that have one of the names. */
+    /** Returns the OIDs of the relations that have one of the names. The name of a schema stands for all its relations. */
     Set<Long> named(List<WantedName> names) {
         Set<Long> found = new HashSet<>();
         for (WantedName wanted : names) {
@@ -113,8 +113,8 @@ final class Relations {
                     .filter(schema -> mayBeGuessedAs(wanted.schema(), schema.name()))
                     .map(CatalogRow::oid)
                     .collect(Collectors.toSet());
-            found.addAll(oids(
-                    row -> inSchemas.contains(relation(row).schema()) && mayBeGuessedAs(wanted.name(), row.name())));
+            found.addAll(oids(row -> inSchemas.contains(relation(row).schema())
+                    && (wanted.name() == null || mayBeGuessedAs(wanted.name(), row.name()))));
         }
         return found;
     }

@@ -41,6 +41,8 @@ record Definitions(List<String> userCode, List<String> attaching, ServerEncoding
     /** These use the expressions of other objects, and have only names with schemas themselves. */
     private static final Set<String> CHECKING = Set.of("TABLE ATTACH", "INDEX ATTACH", "FK CONSTRAINT");
 
+    private static final Set<String> WITH_ROWS = Set.of("TABLE", "MATERIALIZED VIEW");
+
     private static final Set<String> KEYS = Set.of("INDEX", "CONSTRAINT", "INDEX ATTACH");
 
     private static final String INDEX = """
@@ -105,7 +107,9 @@ record Definitions(List<String> userCode, List<String> attaching, ServerEncoding
 
     String text(List<Entry> entries) {
         return entries.stream()
-                .map(entry -> entry.placement() + statements(entry) + "\n")
+                .map(entry ->
+                        entry.placement() + (WITH_ROWS.contains(entry.type()) ? EnforcedEncryption.BEFORE_A_TABLE : "")
+                                + statements(entry) + "\n")
                 .collect(Collectors.joining());
     }
 

@@ -60,7 +60,7 @@ record DumpedSchema(String head, List<Entry> entries, String tail) {
             } else if (line.equals(COMPLETE)) {
                 current = tail.append('\n');
             } else if (!line.startsWith("--") && !line.isBlank()) {
-                current.append(line);
+                current.append(EnforcedEncryption.withoutNeedlessAlter(line));
             }
         }
         if (tail.isEmpty()) {

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  * @param oids in ascending order
  * @param unsearched columns that may refer to further ones from within a composite type
  */
-record LargeObjects(List<Long> oids, List<String> unsearched) {
+public record LargeObjects(List<Long> oids, List<String> unsearched) {
     private static final int PIECE_BYTES = 1 << 19;
     /** Leaves out the bounds of an array, as in {@code [0:1]={7,8}}. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]++(?![:\\]])");
@@ -80,7 +80,8 @@ record LargeObjects(List<Long> oids, List<String> unsearched) {
      * @param tables those with rows of their own, quoted for SQL
      * @param server gets a file with the numbers from one column
      */
-    static LargeObjects of(PostgresConnection session, List<String> tables, ScratchServer server) throws IOException {
+    public static LargeObjects of(PostgresConnection session, List<String> tables, ScratchServer server)
+            throws IOException {
         List<QueryResult.Row> columns =
                 awaitList(session.rows(String.format(Locale.ROOT, COLUMNS, ScriptText.relations(tables))));
         long[] all = columns.isEmpty()

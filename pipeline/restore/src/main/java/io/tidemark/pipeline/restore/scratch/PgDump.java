@@ -29,8 +29,23 @@ import reactor.core.publisher.Mono;
 public record PgDump(Path program, ScratchServer server, String database, ServerEncoding encoding) {
     private static final int MOST_ERROR_BYTES = 4096;
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final List<String> CUSTOM = List.of("--format=custom");
     private static final String NO_FILE = "no file was made";
+    private static final String INCOMPLETE = "the dump on standard output is incomplete";
+
+    /** Sees a dump of the custom format before its reader gets the end. */
+    public interface Witness {
+        /** Approves every dump. */
+        Witness NONE = new Witness() {};
+
+        default void see(byte[] bytes) {}
+
+        /**
+         * Fails unless the dump is complete.
+         *
+         * @param consequence of a failure, for its message
+         */
+        default void approve(String consequence) throws IOException {}
+    }
 
     /** @param part an option that leaves the rows out, such as {@code --section=pre-data} */
     DumpedSchema schema(String part, List<String> relations) throws IOException {
@@ -45,17 +60,30 @@ public record PgDump(Path program, ScratchServer server, String database, Server
         finish(start(options, relations, Redirect.appendTo(file.toFile())), NO_FILE);
     }
 
-    /** Writes the whole database. The file must not be opened for appending: pg_dump goes back, and notes where each table begins. */
-    public void archive(Path file) throws IOException {
-        finish(start(CUSTOM, List.of(), Redirect.to(file.toFile())), NO_FILE);
+    /**
+     * Writes the custom format. The file must not be opened for appending: pg_dump goes back, and notes where each table begins.
+     *
+     * @param selection options of pg_dump; empty for the whole database
+     */
+    public void archive(List<String> selection, Witness witness, Path file) throws IOException {
+        finish(start(custom(selection), List.of(), Redirect.to(file.toFile())), NO_FILE);
+        if (!witness.equals(Witness.NONE)) {
+            try (InputStream in = Files.newInputStream(file)) {
+                for (byte[] next = in.readNBytes(BUFFER_BYTES); next.length > 0; next = in.readNBytes(BUFFER_BYTES)) {
+                    witness.see(next);
+                }
+            }
+            witness.approve(NO_FILE);
+        }
     }
 
     /** Does the same for a stream, and returns the length. The last bytes wait for pg_dump's exit code, which the reader cannot see. */
-    public long archive(PrintStream out) throws IOException {
-        Process process = start(CUSTOM, List.of(), Redirect.PIPE);
+    public long archive(List<String> selection, Witness witness, PrintStream out) throws IOException {
+        Process process = start(custom(selection), List.of(), Redirect.PIPE);
         try {
-            Rest rest = await(sequential(() -> allButTheEnd(process.getInputStream(), out)));
-            finish(process, "the dump on standard output is incomplete");
+            Rest rest = await(sequential(() -> allButTheEnd(process.getInputStream(), witness, out)));
+            finish(process, INCOMPLETE);
+            witness.approve(INCOMPLETE);
             write(rest.bytes(), out);
             return rest.position() + rest.bytes().limit();
         } finally {
@@ -63,11 +91,16 @@ public record PgDump(Path program, ScratchServer server, String database, Server
         }
     }
 
+    private static List<String> custom(List<String> selection) {
+        return Stream.concat(Stream.of("--format=custom"), selection.stream()).toList();
+    }
+
     private record Rest(long position, ByteBuffer bytes) {}
 
-    private static Rest allButTheEnd(InputStream in, PrintStream out) throws IOException {
+    private static Rest allButTheEnd(InputStream in, Witness witness, PrintStream out) throws IOException {
         Rest rest = new Rest(0, ByteBuffer.allocate(0));
         for (byte[] next = in.readNBytes(BUFFER_BYTES); next.length > 0; next = in.readNBytes(BUFFER_BYTES)) {
+            witness.see(next);
             write(rest.bytes(), out);
             rest = new Rest(rest.position() + rest.bytes().limit(), ByteBuffer.wrap(next));
         }
@@ -77,8 +110,7 @@ public record PgDump(Path program, ScratchServer server, String database, Server
     private static void write(ByteBuffer bytes, PrintStream out) {
         out.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
         if (out.checkError()) {
-            throw new StoreFailed(
-                    "the dump on standard output is incomplete: its reader has ended, or its disk is full");
+            throw new StoreFailed(INCOMPLETE + ": its reader has ended, or its disk is full");
         }
     }
 

@@ -167,7 +167,7 @@ public final class ScratchServer {
      *
      * @param settings as {@code name=value}
      */
-    public void asReaderIn(String database, List<String> settings, Consumer<PostgresConnection> steps) {
+    void asReaderIn(String database, List<String> settings, Consumer<PostgresConnection> steps) {
         String reader = "tidemark_reader_" + Integer.toHexString(place.root().hashCode());
         var unused = in(database, session -> {
             PreparedTransactions.rollBackAll(session);

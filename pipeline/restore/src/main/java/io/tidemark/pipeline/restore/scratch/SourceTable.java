@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 record SourceTable(String database, String name, List<Member> members, List<String> columns) {
     private static final String MEMBERS = """
   WITH RECURSIVE tree(oid, depth) AS (
-      SELECT %s::pg_catalog.oid, 0 UNION SELECT inhrelid, depth + 1 FROM pg_catalog.pg_inherits JOIN tree ON inhparent = tree.oid)
+      SELECT %s::pg_catalog.oid, 0 UNION SELECT inhrelid, depth + 1 FROM pg_catalog.pg_inherits JOIN tree ON inhparent = tree.oid
+      WHERE NOT inhdetachpending)
   SELECT n.nspname, c.relname, c.relkind, c.relpersistence, coalesce(a.amname, '')
   FROM (SELECT oid, min(depth) AS depth FROM tree GROUP BY oid) t
   JOIN pg_catalog.pg_class c ON c.oid = t.oid

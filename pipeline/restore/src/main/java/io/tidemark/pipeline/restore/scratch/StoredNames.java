@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Translates between the names that people read and type, and the names that a database has in its own encoding. */
-final class StoredNames {
+public final class StoredNames {
     private static final List<String> NO_EQUIVALENT = List.of("22P05", "22021");
 
     /** PostgreSQL converts to MULE_INTERNAL from these encodings, and not from UTF-8. */
@@ -23,7 +23,7 @@ final class StoredNames {
     private StoredNames() {}
 
     /** Returns the names that a database may have for a typed one, the likeliest first; empty if it cannot have such a name. */
-    static List<String> spellings(PostgresConnection session, String typed) {
+    public static List<String> spellings(PostgresConnection session, String typed) {
         ServerEncoding encoding = session.encoding();
         if (StandardCharsets.US_ASCII.newEncoder().canEncode(typed)) {
             return List.of(typed);
@@ -45,7 +45,7 @@ final class StoredNames {
     }
 
     /** Returns a name of the database for people. The server knows some encodings that Java does not. */
-    static String shown(PostgresConnection session, String stored) {
+    public static String shown(PostgresConnection session, String stored) {
         String guessed = ServerEncoding.shown(stored);
         if (guessed.equals(stored) || !session.encoding().isConvertible()) {
             return guessed;

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.restore.scratch;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 
@@ -15,10 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes tables of a scratch server into one new file with mode 0600. The file gets its name only when it is durable and has as many
- * rows as the tables.
+ * rows as an application gets from the tables ({@link RowProof}).
  *
- * <p>Tables are read with COPY, never with SELECT: the planner runs functions from a table's indexes and constraints, which are the
- * owner's code.
+ * <p>The superuser reads tables with COPY, never with SELECT: the planner runs functions from a table's indexes and constraints, which are
+ * the owner's code.
  */
 public record TableExport(List<WantedName> tables, Format format, ExportFile file) {
     /** Without these settings, the database that loads a file could read some values differently. */
@@ -152,7 +149,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
             @Nullable Path pgDump)
             throws IOException {
         String database = all.get(0).database();
-        long rows = count(session, all);
+        RowProof proof = new RowProof(session, database, names);
         List<String> stored =
                 all.stream().flatMap(table -> table.stored().stream()).toList();
         LargeObjects objects = LargeObjects.of(session, stored, server);
@@ -178,12 +175,14 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
                     new TableScript(session, new PgDump(pgDump, server, database, encoding), names, partial);
             if (format == Format.SQL) {
                 script.writeAll(objects, dependents);
+                leftOut.addAll(ExtensionStorage.leftOut(session, names));
             } else {
                 script.writeRows(objects);
                 existing = script.copiedInto();
             }
         }
-        requireAll(rows, partial);
+        TableReader.read(server, database, proof::require);
+        requireAll(proof.rows(), partial);
         Function<List<String>, List<String>> shown = texts ->
                 texts.stream().map(text -> StoredNames.shown(session, text)).toList();
         Besides besides = new Besides(
@@ -198,7 +197,7 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
                 format,
                 database,
                 shown.apply(names),
-                rows,
+                proof.rows(),
                 file.publish(partial),
                 encoding.name(),
                 besides,
@@ -218,21 +217,6 @@ public record TableExport(List<WantedName> tables, Format format, ExportFile fil
     private static List<String> firingTriggers(PostgresConnection session, List<String> tables) {
         return awaitList(session.rows(String.format(Locale.ROOT, ON_INSERT, ScriptText.relations(tables)))
                 .map(row -> ScratchServer.value(row, 0)));
-    }
-
-    private static long count(PostgresConnection session, List<SourceTable> tables) {
-        Map<String, Long> rows = new HashMap<>();
-        for (SourceTable table : tables) {
-            String column =
-                    table.columns().isEmpty() ? "" : " (" + table.columns().get(0) + ")";
-            for (String name : table.stored()) {
-                rows.put(
-                        name,
-                        await(session.query("COPY " + name + column + " TO '/dev/null'"))
-                                .affected());
-            }
-        }
-        return rows.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Writes CSV in UTF-8, or else in the database's encoding if a text has no equivalent. Returns the encoding. */

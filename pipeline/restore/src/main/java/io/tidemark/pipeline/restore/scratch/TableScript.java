@@ -94,6 +94,8 @@ final class TableScript {
         JOIN pg_partitioned_table ON partrelid = parent.relid JOIN pg_opclass c ON c.oid = ANY (partclass)
         WHERE partstrat = 'h' AND opcname = 'enum_ops'""";
 
+    private static final String PARTITIONED = "SELECT FROM pg_class WHERE relkind = 'p' AND oid = ANY (%s)";
+
     private static final String EMPTY_PATH = "SELECT pg_catalog.set_config('search_path', '', false);";
     private static final int MOST_HEAD_BYTES = 8192;
 
@@ -144,6 +146,10 @@ final class TableScript {
                 roots.isEmpty() ? Definitions.Attach.AFTER_ROWS : Definitions.Attach.BEFORE_ROWS,
                 dependents.script(dump, definitions));
         begin();
+        if (!awaitList(session.rows(String.format(Locale.ROOT, PARTITIONED, ScriptText.relations(tables))))
+                .isEmpty()) {
+            append(String.format(Locale.ROOT, GUARDED, EnforcedEncryption.BEFORE_PARTITIONS));
+        }
         append(parts.before() + ScriptText.SAFE_PATH);
         // The statements that follow alter the tables.
         rows(objects, sequences, "SET CONSTRAINTS ALL IMMEDIATE;\n");
@@ -161,6 +167,7 @@ final class TableScript {
                 ScriptText.SAFE_PATH,
                 ScriptText.KEPT_PATH,
                 literal(paths.isEmpty() ? "public" : String.join(", ", paths))));
+        append(EnforcedEncryption.AT_THE_BEGINNING);
     }
 
     /** @param checks a statement for the end of the transaction */
@@ -211,7 +218,7 @@ final class TableScript {
     }
 
     private void end() throws IOException {
-        append(String.format(Locale.ROOT, END, ScriptText.KEPT_PATH));
+        append(EnforcedEncryption.AT_THE_END + String.format(Locale.ROOT, END, ScriptText.KEPT_PATH));
     }
 
     private void append(String text) throws IOException {

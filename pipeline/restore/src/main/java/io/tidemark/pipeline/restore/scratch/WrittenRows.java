@@ -34,13 +34,17 @@ final class WrittenRows {
 
     /** Each row is one line, between {@code COPY … FROM stdin;} and {@code \.}. Rows whose end is missing do not count. */
     static long inScript(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return inScript(in);
+        }
+    }
+
+    static long inScript(InputStream in) throws IOException {
         Script script = new Script();
         byte[] buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = Files.newInputStream(file)) {
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                for (int i = 0; i < read; i++) {
-                    script.take(buffer[i]);
-                }
+        for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+            for (int i = 0; i < read; i++) {
+                script.take(buffer[i]);
             }
         }
         return script.rows;

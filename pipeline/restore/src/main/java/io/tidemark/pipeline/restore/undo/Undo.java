@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.restore.undo;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
@@ -14,6 +13,7 @@ import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.RowSecurity;
 import io.tidemark.pipeline.restore.scratch.ScratchPlace;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.TableReader;
 import io.tidemark.pipeline.restore.undo.LoggedTransaction.Pages;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;
@@ -34,27 +34,6 @@ import org.jspecify.annotations.Nullable;
  * need not run at the same time. One use. Blocks.
  */
 public final class Undo implements AutoCloseable {
-    /**
-     * The rows must come in the order of their places. No query here needs a temporary file, and none may write one, because pg_tde does
-     * not encrypt these.
-     */
-    private static final List<String> READING = List.of(
-            "synchronize_seqscans=off",
-            "max_parallel_workers_per_gather=0",
-            "enable_indexscan=off",
-            "enable_indexonlyscan=off",
-            "enable_bitmapscan=off",
-            "constraint_exclusion=off",
-            "temp_file_limit=0");
-
-    /**
-     * To plan a SELECT, PostgreSQL runs the functions in the table's indexes and statistics, which may need the search path of
-     * production. No query here uses these objects, so the scratch server forgets them.
-     */
-    private static final String WITHOUT_EXPRESSIONS = """
-            UPDATE pg_index SET indisvalid = false WHERE indexprs IS NOT NULL OR indpred IS NOT NULL;
-            DELETE FROM pg_statistic_ext WHERE stxexprs IS NOT NULL""";
-
     private final LoggedTransaction transaction;
     private final RowTrail trail;
     private final SystemIdentifier system;
@@ -64,6 +43,7 @@ public final class Undo implements AutoCloseable {
     private final List<RowVersions> versions = new ArrayList<>();
     private final LostObjects objects;
     private List<UndoTable> otherTables = List.of();
+    private @Nullable UnseenChanges unseen;
     private @Nullable RowPairs pairs;
     private @Nullable UndoScript script;
     private @Nullable Path partial;
@@ -144,8 +124,14 @@ public final class Undo implements AutoCloseable {
     /** Reads the server that has replayed the commit, and nothing after it. */
     public void readAfter(ScratchServer server) {
         database = database(server);
+        List<String> named = request.tables().stream()
+                .flatMap(name -> server.storedTables(database, name).stream())
+                .toList();
+        UnseenChanges changes = server.in(database, session -> new UnseenChanges(session, database, named));
+        unseen = changes;
         List<UndoTable> tables = server.in(database, session -> {
-            List<UndoTable> found = tables(server, session);
+            List<UndoTable> found =
+                    tables(session, named).stream().filter(changes::isHeap).toList();
             server.requireFilesOf(session, oids(found));
             return found;
         });
@@ -218,6 +204,9 @@ public final class Undo implements AutoCloseable {
             List<RowVersions> changed = versions.stream()
                     .filter(one -> one.hasChanged() && !one.table().isOfLargeObjects())
                     .toList();
+            requireNonNull(unseen)
+                    .requireNoStorageAmong(
+                            changed.stream().map(RowVersions::table).toList());
             requireOnlyRows(changed);
             changed.forEach(RowVersions::requireDistinct);
             List<Table> counted = paired.counted();
@@ -252,12 +241,11 @@ public final class Undo implements AutoCloseable {
     }
 
     private void read(ScratchServer server, Consumer<PostgresConnection> steps) {
-        server.asReaderIn(database, READING, session -> {
-            var unused = server.in(database, superuser -> {
-                awaitDone(superuser.query("SET default_transaction_read_only = off"));
-                return await(superuser.query(WITHOUT_EXPRESSIONS));
-            });
-            awaitDone(session.query("BEGIN; " + UndoScript.SETTINGS));
+        Consumer<PostgresConnection> check =
+                requireNonNull(unseen).check(server, transaction.isComplete() ? otherTables : null);
+        TableReader.read(server, database, session -> {
+            check.accept(session);
+            awaitDone(session.query(UndoScript.SETTINGS));
             steps.accept(session);
         });
     }
@@ -287,17 +275,14 @@ public final class Undo implements AutoCloseable {
     }
 
     /** A table that the user has named is looked at in any case, to see whether it was truncated or altered. */
-    private List<UndoTable> tables(ScratchServer server, PostgresConnection session) {
+    private List<UndoTable> tables(PostgresConnection session, List<String> named) {
         String logged = transaction.isComplete()
                 ? LoggedTransaction.relationsOf(transaction.pages())
                 : "SELECT oid, " + Pages.ALL.first() + " AS first, " + Pages.ALL.last() + " AS last FROM pg_class";
         String relations = request.tables().isEmpty()
                 ? logged
                 : "SELECT oid, coalesce(first, 0) AS first, coalesce(last, 0) AS last FROM (SELECT DISTINCT unnest(ARRAY["
-                        + request.tables().stream()
-                                .flatMap(name -> server.storedTables(database, name).stream())
-                                .map(ScratchServer::literal)
-                                .collect(Collectors.joining(", "))
+                        + named.stream().map(ScratchServer::literal).collect(Collectors.joining(", "))
                         + ", 'pg_largeobject', 'pg_largeobject_metadata']::regclass[])::oid AS oid) named LEFT JOIN ("
                         + logged + ") logged USING (oid)";
         return UndoTable.read(session, relations).stream()

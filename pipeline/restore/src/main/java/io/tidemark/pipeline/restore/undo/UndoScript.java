@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.restore.scratch.EnforcedEncryption;
 import io.tidemark.pipeline.restore.scratch.NotValidConstraints;
 import io.tidemark.pipeline.restore.scratch.RowSecurity;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
@@ -73,6 +74,7 @@ final class UndoScript implements AutoCloseable {
         }
         String steps = resource("undo.sql")
                 .replace("-- SETTINGS\n", SETTINGS)
+                .replace("-- ENFORCED ENCRYPTION\n", EnforcedEncryption.FOR_TRANSACTION)
                 .replace("-- FUNCTIONS\n\n", functions)
                 .replace("-- ROW SECURITY\n", RowSecurity.guard(TABLES))
                 .replace("-- CONSTRAINTS\n", NotValidConstraints.variables(TABLES, "false"))

@@ -46,6 +46,7 @@ BEGIN
 END $$;
 -- Triggers and cascades have had their effect already, and the script reverses that too. So they must not fire again.
 SET LOCAL session_replication_role = replica;
+-- ENFORCED ENCRYPTION
 SELECT @ENCRYPTED@ AS undo_encrypted \gset
 \if :undo_encrypted
 -- pg_tde encrypts temporary tables, but no temporary files. Give -v work_mem=4GB if the script fails with "temp_file_limit".

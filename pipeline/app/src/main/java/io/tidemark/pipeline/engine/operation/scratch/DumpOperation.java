@@ -7,6 +7,7 @@ import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.dump.DatabaseExport;
+import io.tidemark.pipeline.restore.dump.Export;
 import io.tidemark.pipeline.restore.plan.PlannedKeys;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -14,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Restores one database on a scratch server, and dumps it. A dry run restores only its catalogs, unless {@code --whole-database} is given. */
+/** Restores one database on a scratch server, and dumps it or its schemas. A dry run restores only its catalogs, unless {@code --whole-database} is given. */
 public record DumpOperation(
         Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
     /**
@@ -24,7 +25,6 @@ public record DumpOperation(
      */
     public record Done(
             DatabaseExport.Dumped dumped,
-            String database,
             Path pgDump,
             String repository,
             BackupLabel backup,
@@ -32,39 +32,40 @@ public record DumpOperation(
             long restoredBytes) {}
 
     /**
-     * @param request names the database
+     * @param request names the database; for schemas it may name none
      * @param pgDump the program that the user has named; null to search
      */
-    public Done run(RestoreRequest request, DatabaseExport export, @Nullable Path pgDump) {
-        if (request.goal().databases().size() != 1) {
+    public Done run(RestoreRequest request, Export export, @Nullable Path pgDump) {
+        if (export.schemas().isEmpty() && request.goal().databases().size() != 1) {
             throw new UsageError("it is not known which database to write", "name it: --database NAME");
         }
         export.output().requireWritable();
         // A small restore may fail and start again, which would write a second dump after half of the first.
-        // So a real run restores the whole database at once.
-        SmallRestore small = new SmallRestore(
-                export.run() == DatabaseExport.Run.DRY ? scope : CopyScope.WHOLE_DATABASE, audience, site.cpu());
+        // So it is used only if nothing is written, or if schemas go into a file.
+        boolean mayBeSmall = export.run() == DatabaseExport.Run.DRY
+                || (!export.schemas().isEmpty() && export.output() instanceof DatabaseExport.ToFile);
+        SmallRestore small = new SmallRestore(mayBeSmall ? scope : CopyScope.WHOLE_DATABASE, audience, site.cpu());
         return small.run(() -> run(small, request, export, pgDump));
     }
 
-    private Done run(SmallRestore small, RestoreRequest request, DatabaseExport export, @Nullable Path pgDump) {
+    private Done run(SmallRestore small, RestoreRequest request, Export export, @Nullable Path pgDump) {
         try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
             RestorePlan whole = copy.planForExport(request, export.output()::requirePlaintextAllowed);
-            RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(List.of()));
+            RestorePlan plan = small.narrowed(
+                    whole,
+                    search -> search.besidesTables(
+                            export.run() == DatabaseExport.Run.DRY ? List.of() : export.schemas()));
             Path server = copy.requirePossible(plan);
             Path dump = copy.programs()
                     .dumpOfDatabase(plan.draft().backup().cluster().postgres(), pgDump);
             ScratchCopy.Opened opened = copy.open(plan, server);
             RestorePlan done = opened.running().plan();
             PlannedKeys keys = done.keys();
-            String database = request.goal().databases().get(0);
             return new Done(
                     export.run(
                             opened.server(),
-                            database,
                             dump,
                             keys == null ? null : keys.found().ofDatabases()),
-                    database,
                     dump,
                     done.source().name(),
                     done.backup(),

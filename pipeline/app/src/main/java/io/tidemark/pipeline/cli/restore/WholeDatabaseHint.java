@@ -1,0 +1,65 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.hint.OwnCommand;
+import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.restore.scratch.RowsOutOfReach;
+import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a rescue that would lack rows, and offers the command that writes the whole database at the same target.
+ *
+ * @param out the value of {@code --out}
+ * @param undone the target of an undo; null for other rescues
+ */
+record WholeDatabaseHint(
+        OwnCommand typed, String out, @Nullable TargetOptions undone) {
+    private static final String SUFFIX = "_before";
+
+    RefusedForSafety refusal(RowsOutOfReach why) {
+        List<String> options = new ArrayList<>(
+                List.of("--database", why.database(), "--load-as", copyOf(why.database()), "--out", dumpBeside(out)));
+        OwnCommand kept = typed.withoutValuesOf("--table", "--schema", "--format", "--database", "--load-as", "--out")
+                .without(flags("--data-only", "--undo", "--skip-conflicts"));
+        // An undo stops before its transaction, and other rescues include it.
+        if (undone != null && undone.xid != null) {
+            kept = kept.without(flags("--exclusive"));
+            options.add("--exclusive");
+        }
+        String command = typed.canBeShown()
+                ? new ShownCommand(kept.words()).and(options.toArray()).toString()
+                : "run extract with the same target, and with only "
+                        + options.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+        return new RefusedForSafety(
+                why.getMessage() + "; nothing was written",
+                (undone == null ? "" : "--table NAME limits the undo to other tables. For these rows, ")
+                        + "write the whole database, which has all rows, and load it beside the present one: "
+                        + command,
+                why);
+    }
+
+    private static String[] flags(String... names) {
+        List<String> spellings = new ArrayList<>();
+        for (String name : names) {
+            spellings.addAll(List.of(name, name + "=true", name + "=false"));
+        }
+        return spellings.toArray(String[]::new);
+    }
+
+    private static String copyOf(String database) {
+        return (database + SUFFIX).getBytes(StandardCharsets.UTF_8).length > ServerEncoding.NAME_BYTES
+                ? "copy" + SUFFIX
+                : database + SUFFIX;
+    }
+
+    /** Returns the name of a dump in the directory of a file. */
+    static String dumpBeside(String out) {
+        return out.equals("-") ? "database.dump" : out.replaceFirst("(?i)\\.(sql|csv|dump)$", "") + ".dump";
+    }
+}
