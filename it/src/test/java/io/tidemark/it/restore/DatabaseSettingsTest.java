@@ -2,7 +2,6 @@ package io.tidemark.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -71,7 +70,7 @@ final class DatabaseSettingsTest {
                         "--table=shop.parts",
                         "--allow-plaintext-file",
                         "--out=" + files.resolve(file),
-                        "--pg-dump=" + PostgresClients.programs().resolve("pg_dump"));
+                        "--pg-dump=" + cluster.clients().resolve("pg_dump"));
             }
             assertThat(files.resolve("parts.csv")).hasContent("id,tags\n1,{a}\n2,{NULL}\n");
         }

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.DumpOperation;
 import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
+import io.tidemark.pipeline.engine.operation.scratch.WayOut;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.UsageError;
@@ -70,7 +71,8 @@ final class DumpOptions {
             DatabaseExport.Output output,
             CopyScope scope,
             @Nullable Path pgDump,
-            OwnCommand typed) {
+            OwnCommand typed,
+            WayOut wayOut) {
         @Nullable
         Path file() {
             return output instanceof DatabaseExport.ToFile to ? to.file().path() : null;
@@ -150,7 +152,7 @@ final class DumpOptions {
         try (RestoreOperation operation = asked.operation(context)) {
             ScratchOptions.Aim aim = asked.aim(context, operation, wanted.databases());
             DumpOperation.Done done = new DumpOperation(
-                            context.site(), operation, rules, asked.audience(context), wanted.scope())
+                            context.site(), operation, rules, asked.audience(context), wanted.scope(), wanted.wayOut())
                     .run(
                             chosen.isEmpty()
                                     ? ExtractOperation.inDatabase(aim.request(), aim.point())

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
+import io.tidemark.pipeline.engine.operation.scratch.WayOut;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.OwnCommand;
@@ -23,7 +24,6 @@ import io.tidemark.pipeline.restore.dump.DatabaseExport;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.ExportFile;
-import io.tidemark.pipeline.restore.scratch.RowsOutOfReach;
 import io.tidemark.pipeline.restore.scratch.TableExport;
 import java.nio.file.Path;
 import java.util.List;
@@ -125,14 +125,6 @@ public final class ExtractCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        try {
-            return extract(context);
-        } catch (RowsOutOfReach why) {
-            throw new WholeDatabaseHint(typed(), out, undoing.undo ? asked.target : null).refusal(why);
-        }
-    }
-
-    private ExitCode extract(CommandContext context) {
         List<WantedName> schemas = dumping.namedSchemas();
         List<WantedName> names = tables.stream()
                 .map(table -> OptionText.parsed("--table", table, text -> WantedName.ofRelation(text, null)))
@@ -155,7 +147,9 @@ public final class ExtractCommand implements Verb {
                     ? new DatabaseExport.ToStream(context.console().out().verbatim(), plaintext())
                     : new DatabaseExport.ToFile(file(context));
             dumping.run(
-                    context, asked, new DumpOptions.Wanted(named, schemas, output, scope(), pgDump(context), typed()));
+                    context,
+                    asked,
+                    new DumpOptions.Wanted(named, schemas, output, scope(), pgDump(context), typed(), wayOut()));
             return ExitCode.DONE;
         }
         dumping.requireUnused();
@@ -168,7 +162,7 @@ public final class ExtractCommand implements Verb {
                 throw new UsageError(
                         "--undo writes a script of its own, so --data-only, CSV and --pg-dump have no meaning with it");
             }
-            undoing.run(context, asked, named, names, file, scope());
+            undoing.run(context, asked, named, names, file, scope(), wayOut());
             return ExitCode.DONE;
         }
         if (names.isEmpty()) {
@@ -224,6 +218,10 @@ public final class ExtractCommand implements Verb {
         return pgDump == null ? null : OptionText.path("--pg-dump", context.workingDirectory(), pgDump);
     }
 
+    private WayOut wayOut() {
+        return new WholeDatabaseHint(typed(), out, undoing.undo ? asked.target : null);
+    }
+
     private OwnCommand typed() {
         return spec == null
                 ? OwnCommand.NONE
@@ -236,7 +234,7 @@ public final class ExtractCommand implements Verb {
         try (RestoreOperation operation = asked.operation(context)) {
             ScratchOptions.Aim aim = asked.aim(context, operation, named);
             ExtractOperation.Extracted done = new ExtractOperation(
-                            context.site(), operation, rules, asked.audience(context), scope())
+                            context.site(), operation, rules, asked.audience(context), scope(), wayOut())
                     .run(inDatabase(aim, context.console()), export, aim.point(), pgDump(context));
             if (asked.json) {
                 context.console()

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
 import io.tidemark.pipeline.engine.operation.scratch.UndoOperation;
+import io.tidemark.pipeline.engine.operation.scratch.WayOut;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.UsageError;
@@ -61,7 +62,8 @@ final class UndoOptions {
             List<String> databases,
             List<WantedName> tables,
             ExportFile file,
-            CopyScope scope) {
+            CopyScope scope,
+            WayOut wayOut) {
         requireTransaction(asked.target);
         file.requireWritable();
         RehearsalRules rules = asked.rules(context, null);
@@ -70,7 +72,7 @@ final class UndoOptions {
             RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
             TurningPoint point = aim.point();
             UndoOperation.Undone done = new UndoOperation(
-                            context.site(), operation, rules, asked.audience(context), scope)
+                            context.site(), operation, rules, asked.audience(context), scope, wayOut)
                     .run(
                             request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
                             request.goal().target() instanceof RecoveryTarget.Transaction named

@@ -1,10 +1,9 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.engine.operation.scratch.WayOut;
 import io.tidemark.pipeline.hint.OwnCommand;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.restore.scratch.RowsOutOfReach;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,18 +12,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a rescue that would lack rows, and offers the command that writes the whole database at the same target.
+ * Turns the typed command into the one that writes the whole database at the same target.
  *
  * @param out the value of {@code --out}
  * @param undone the target of an undo; null for other rescues
  */
 record WholeDatabaseHint(
-        OwnCommand typed, String out, @Nullable TargetOptions undone) {
+        OwnCommand typed, String out, @Nullable TargetOptions undone) implements WayOut {
     private static final String SUFFIX = "_before";
 
-    RefusedForSafety refusal(RowsOutOfReach why) {
+    @Override
+    public String wholeDatabase(String database) {
         List<String> options = new ArrayList<>(
-                List.of("--database", why.database(), "--load-as", copyOf(why.database()), "--out", dumpBeside(out)));
+                List.of("--database", database, "--load-as", copyOf(database), "--out", dumpBeside(out)));
         OwnCommand kept = typed.withoutValuesOf("--table", "--schema", "--format", "--database", "--load-as", "--out")
                 .without(flags("--data-only", "--undo", "--skip-conflicts"));
         // An undo stops before its transaction, and other rescues include it.
@@ -36,12 +36,8 @@ record WholeDatabaseHint(
                 ? new ShownCommand(kept.words()).and(options.toArray()).toString()
                 : "run extract with the same target, and with only "
                         + options.stream().map(ShellWord::of).collect(Collectors.joining(" "));
-        return new RefusedForSafety(
-                why.getMessage() + "; nothing was written",
-                (undone == null ? "" : "--table NAME limits the undo to other tables. For these rows, ")
-                        + "write the whole database, which has all rows, and load it beside the present one: "
-                        + command,
-                why);
+        return (undone == null ? "" : "--table NAME limits the undo to other tables. For these rows, ")
+                + "write the whole database, which has all rows, and load it beside the present one: " + command;
     }
 
     private static String[] flags(String... names) {

@@ -4,8 +4,8 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
 
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.restore.holes.RowsOutOfReach;
 import io.tidemark.pipeline.restore.scratch.ExtensionStorage;
-import io.tidemark.pipeline.restore.scratch.RowsOutOfReach;
 import io.tidemark.pipeline.restore.scratch.StoredNames;
 import java.util.List;
 import java.util.Locale;

@@ -8,6 +8,7 @@ import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
+import io.tidemark.pipeline.restore.holes.RowsOutOfReach;
 import io.tidemark.pipeline.restore.plan.LostState;
 import java.util.ArrayList;
 import java.util.HashMap;

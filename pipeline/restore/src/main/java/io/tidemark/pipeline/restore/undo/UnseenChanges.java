@@ -6,9 +6,9 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
 
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.restore.holes.RowsOutOfReach;
 import io.tidemark.pipeline.restore.scratch.ExtensionStorage;
 import io.tidemark.pipeline.restore.scratch.RowProof;
-import io.tidemark.pipeline.restore.scratch.RowsOutOfReach;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.util.HashMap;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Restores one database on a scratch server, and dumps it or its schemas. A dry run restores only its catalogs, unless {@code --whole-database} is given. */
 public record DumpOperation(
-        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
+        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope, WayOut wayOut) {
     /**
      * The dump, and the backup and WAL position that it was made from.
      *
@@ -44,7 +44,8 @@ public record DumpOperation(
         // So it is used only if nothing is written, or if schemas go into a file.
         boolean mayBeSmall = export.run() == DatabaseExport.Run.DRY
                 || (!export.schemas().isEmpty() && export.output() instanceof DatabaseExport.ToFile);
-        SmallRestore small = new SmallRestore(mayBeSmall ? scope : CopyScope.WHOLE_DATABASE, audience, site.cpu());
+        SmallRestore small =
+                new SmallRestore(mayBeSmall ? scope : CopyScope.WHOLE_DATABASE, audience, wayOut, site.cpu());
         return small.run(() -> run(small, request, export, pgDump));
     }
 

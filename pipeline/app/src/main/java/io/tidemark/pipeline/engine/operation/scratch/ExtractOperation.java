@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes tables out of a scratch copy of one database. */
 public record ExtractOperation(
-        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
+        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope, WayOut wayOut) {
     /**
      * What was written, and from which state of the cluster.
      *
@@ -64,7 +64,7 @@ public record ExtractOperation(
     public Extracted run(
             RestoreRequest request, TableExport export, @Nullable TurningPoint point, @Nullable Path pgDump) {
         export.file().requireWritable();
-        SmallRestore small = new SmallRestore(scope, audience, site.cpu());
+        SmallRestore small = new SmallRestore(scope, audience, wayOut, site.cpu());
         return small.run(() -> run(small, request, export, point, pgDump));
     }
 

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.engine.operation.scratch;
 
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.holes.HoleSearch;
 import io.tidemark.pipeline.restore.holes.Holes;
+import io.tidemark.pipeline.restore.holes.RowsOutOfReach;
 import io.tidemark.pipeline.restore.holes.WholeDatabaseNeeded;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.util.function.Function;
@@ -13,11 +15,13 @@ import reactor.core.scheduler.Scheduler;
 /** Leads a rescue to a copy that has only the wanted tables, and to the whole database if that copy does not suffice. One use. */
 final class SmallRestore {
     private final Audience audience;
+    private final WayOut wayOut;
     private final Scheduler cpu;
     private Holes holes = Holes.NONE;
     private @Nullable String whyWhole;
 
-    SmallRestore(CopyScope scope, Audience audience, Scheduler cpu) {
+    SmallRestore(CopyScope scope, Audience audience, WayOut wayOut, Scheduler cpu) {
+        this.wayOut = wayOut;
         this.audience = audience;
         this.cpu = cpu;
         this.whyWhole = scope == CopyScope.WHOLE_DATABASE ? "--whole-database asks for it" : null;
@@ -25,6 +29,15 @@ final class SmallRestore {
 
     /** @param rescue gets its plan from {@link #narrowed}, and leaves nothing behind if it fails. It may be run a second time */
     <T> T run(Supplier<T> rescue) {
+        try {
+            return smallOrWhole(rescue);
+        } catch (RowsOutOfReach why) {
+            throw new RefusedForSafety(
+                    why.getMessage() + "; nothing was written", wayOut.wholeDatabase(why.database()), why);
+        }
+    }
+
+    private <T> T smallOrWhole(Supplier<T> rescue) {
         try {
             return rescue.get();
         } catch (WholeDatabaseNeeded why) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the script that reverses one transaction. It recovers two scratch copies, one after the other, so it needs the room of one. */
 public record UndoOperation(
-        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope) {
+        Site site, RestoreOperation restore, RehearsalRules rules, Audience audience, CopyScope scope, WayOut wayOut) {
     /** An undo keeps its downloads if the disk has room for three copies: the restored files, the downloads, and the replayed WAL. */
     private static final int COPIES_FOR_DOWNLOADS = 3;
 
@@ -48,7 +48,7 @@ public record UndoOperation(
     /** @param request its target is just before the commit of the transaction */
     public Undone run(RestoreRequest request, long xid, Undo.Request asked) {
         asked.file().requireWritable();
-        SmallRestore small = new SmallRestore(scope, audience, site.cpu());
+        SmallRestore small = new SmallRestore(scope, audience, wayOut, site.cpu());
         return small.run(() -> run(small, request, xid, asked));
     }
 

@@ -1,10 +1,10 @@
-package io.tidemark.pipeline.restore.scratch;
+package io.tidemark.pipeline.restore.holes;
 
 import io.tidemark.pipeline.failure.Detour;
 
 /**
- * Says why tables, a schema or an undo would lack rows that a dump of the whole database has. The command turns it into a refusal, because
- * only the command knows the options that its hint must repeat.
+ * Says why tables, a schema or an undo would lack rows that a dump of the whole database has. Unlike after {@link WholeDatabaseNeeded}, a
+ * copy without holes does not help. So the operation refuses, with a hint that repeats the user's options.
  */
 public final class RowsOutOfReach extends Detour {
     private static final long serialVersionUID = 1L;
