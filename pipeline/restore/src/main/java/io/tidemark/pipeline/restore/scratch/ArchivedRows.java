@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import reactor.core.publisher.Mono;
 
 /** Counts the rows in a dump of pg_dump's custom format, which pg_restore prints for that. No row goes to a disk. One use. Blocks. */
@@ -22,7 +21,7 @@ public final class ArchivedRows implements PgDump.Witness, AutoCloseable {
     private final long expected;
     private final Path errors;
     private final Process pgRestore;
-    private final CompletableFuture<Long> counted;
+    private final Mono<Long> counted;
     private boolean reads = true;
 
     /** @param expected how many rows the dump must have */
@@ -44,7 +43,10 @@ public final class ArchivedRows implements PgDump.Witness, AutoCloseable {
                     e);
         }
         InputStream script = pgRestore.getInputStream();
-        this.counted = sequential(() -> WrittenRows.inScript(script)).toFuture();
+        Mono<Long> counting = sequential(() -> WrittenRows.inScript(script));
+        this.counted = counting.cache();
+        // The count begins now, because pg_restore stops reading while nobody takes its output.
+        var unused = counted.onErrorComplete().subscribe();
     }
 
     @Override
@@ -66,7 +68,7 @@ public final class ArchivedRows implements PgDump.Witness, AutoCloseable {
         } catch (IOException ended) {
             reads = false;
         }
-        long written = await(Mono.fromFuture(counted));
+        long written = await(counted);
         awaitDone(Mono.fromFuture(pgRestore.onExit()));
         if (pgRestore.exitValue() != 0) {
             try (InputStream said = Files.newInputStream(errors)) {
