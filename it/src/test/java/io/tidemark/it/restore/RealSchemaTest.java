@@ -2,7 +2,6 @@ package io.tidemark.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
@@ -54,7 +53,7 @@ final class RealSchemaTest {
 
     private final TestEnvironment environment;
     private final Cluster cluster;
-    private final Path clients = PostgresClients.programs();
+    private final Path clients;
     private final Path scratch;
     private final Path files;
     private PostgresServer server;
@@ -64,6 +63,7 @@ final class RealSchemaTest {
     RealSchemaTest(TestEnvironment environment) {
         this.environment = environment;
         cluster = Cluster.of(environment);
+        clients = cluster.clients();
         scratch = cluster.newDirectory("s");
         files = cluster.newDirectory("files");
     }

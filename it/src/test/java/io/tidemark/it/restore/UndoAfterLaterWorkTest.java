@@ -144,7 +144,12 @@ final class UndoAfterLaterWorkTest {
         assertThat(rows("shelf")).containsExactly("(1,1,4,1)");
         assertThat(refused.said()).contains("Rows with conflicts: 5", "merge_columns=on would merge 4 of them");
         String page = "docs/recover/undo.md";
-        assertThat(ShownOutput.lasting(written.output())).containsAll(ShownOutput.of(page, "Undo one transaction"));
+        // The manual shows a cluster without pg_tde, whose script needs one privilege less.
+        String privileges = "session_replication_role" + (bench.cluster.isEncrypted() ? ", temp_file_limit" : "");
+        assertThat(ShownOutput.lasting(written.output()))
+                .containsAll(ShownOutput.of(page, "Undo one transaction").stream()
+                        .map(line -> line.replace("session_replication_role", privileges))
+                        .toList());
         assertThat(ShownOutput.lasting(refused.said()))
                 .containsSequence(ShownOutput.of(page, "Later work on other columns"));
         assertThat(stillRefused.said()).contains("Rows with conflicts: 1", "nothing was changed");
