@@ -182,6 +182,9 @@ class Tidemark(Tool):
     def verify(self) -> str:
         return self._shell("--config", self.configuration, "verify")
 
+    def find(self, table: str) -> str:
+        return self._shell("--config", self.configuration, "wal", "find", "--table", table)
+
 
 class TidemarkDaemon(Tidemark):
     """With a process that stays, started before the first run; its processor time counts."""

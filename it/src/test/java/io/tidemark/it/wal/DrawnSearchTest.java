@@ -64,7 +64,6 @@ final class DrawnSearchTest {
             PostgresServer server = cluster.newServer(
                     Map.of(
                             "max_prepared_transactions", "4",
-                            "allow_in_place_tablespaces", "on",
                             "autovacuum", "off",
                             "wal_level", seed % 3 == 0 ? "logical" : "replica"),
                     "--wal-segsize=1");

@@ -45,7 +45,7 @@ final class DrawnWork {
     ChangeLedger run(int count) throws SQLException {
         connect();
         outside().run("CREATE SCHEMA shop");
-        outside().run("CREATE TABLESPACE other LOCATION ''");
+        outside().run("CREATE TABLESPACE other LOCATION '" + cluster.newDirectory("other") + "'");
         for (int i = 0; i < FIRST_TABLES; i++) {
             outside().run(statements.creation(i % 2 == 0 ? "public" : "shop"));
         }

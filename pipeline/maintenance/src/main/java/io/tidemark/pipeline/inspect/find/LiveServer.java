@@ -18,6 +18,7 @@ import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.TargetSessionAttributes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -102,14 +103,23 @@ public final class LiveServer {
         return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     }
 
-    /** The accident may have dropped the database that the connection names. */
+    /** Of several hosts, only the primary has all WAL and can switch its segment. */
     private PostgresConnection connect() {
-        ConnectionSettings known = settings.get();
-        return answered(client.connect(known, SessionMode.SQL)
+        ConnectionSettings given = settings.get();
+        return answered(
+                given.hosts().size() == 1
+                        ? connection(given)
+                        : connection(given.withTargetSessionAttributes(TargetSessionAttributes.PRIMARY))
+                                .onErrorResume(PostgresFailed.class, noPrimary -> connection(given)));
+    }
+
+    /** The accident may have dropped the database that the connection names. */
+    private Mono<PostgresConnection> connection(ConnectionSettings known) {
+        return client.connect(known, SessionMode.SQL)
                 .onErrorResume(
                         why -> why instanceof PostgresFailed failed
                                 && failed.sqlState().filter(NO_DATABASE::equals).isPresent(),
-                        why -> client.connect(known.withDatabase("postgres"), SessionMode.SQL)));
+                        why -> client.connect(known.withDatabase("postgres"), SessionMode.SQL));
     }
 
     private static <T> T answered(Mono<T> request) {

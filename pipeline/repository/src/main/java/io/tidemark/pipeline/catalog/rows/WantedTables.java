@@ -92,11 +92,14 @@ final class WantedTables {
         if (known.unsure().contains(id) || mayBeACopy(id, known)) {
             return new Belonging(Below.PERHAPS, parents);
         }
-        return parents.isEmpty()
-                ? Belonging.NONE
-                : new Belonging(
+        for (Id root : parents) {
+            if (!hasTheName(root, at)) {
+                return new Belonging(
                         Below.NO,
-                        parents.stream().filter(root -> hasTheName(root, at)).collect(Collectors.toSet()));
+                        parents.stream().filter(one -> hasTheName(one, at)).collect(Collectors.toSet()));
+            }
+        }
+        return parents.isEmpty() ? Belonging.NONE : new Belonging(Below.NO, parents);
     }
 
     private boolean hasTheName(Id table, Lsn at) {

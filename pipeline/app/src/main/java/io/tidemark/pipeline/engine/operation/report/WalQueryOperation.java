@@ -24,13 +24,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Answers questions about the archived WAL.
@@ -63,13 +62,12 @@ public record WalQueryOperation(
      */
     public Searched find(LogQuery query, Consumer<Throwable> skipped) {
         // The server is asked beside the search, so that one that is lost does not hold it up for long.
-        Sinks.One<ServerAnswer> server = Sinks.one();
-        Disposable asking =
-                sequential(() -> site.server(cluster).ask()).subscribe(server::tryEmitValue, server::tryEmitError);
+        CompletableFuture<ServerAnswer> server =
+                sequential(() -> site.server(cluster).ask()).toFuture();
         try {
-            return find(query, server.asMono(), skipped);
+            return find(query, Mono.fromFuture(server, /* suppressCancel= */ true), skipped);
         } finally {
-            asking.dispose();
+            server.cancel(true);
         }
     }
 
