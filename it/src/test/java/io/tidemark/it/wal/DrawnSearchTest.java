@@ -71,6 +71,7 @@ final class DrawnSearchTest {
             DrawnWork work = new DrawnWork(cluster, server, random);
             ChangeLedger ledger = work.run(STEPS);
             cluster.destroy(server);
+            cluster.newDirectory("copy");
 
             List<String> wrong = new ArrayList<>();
             for (String name : ledger.names()) {
@@ -127,8 +128,18 @@ final class DrawnSearchTest {
 
     private void judgeBefore(Cluster cluster, ChangeLedger ledger, String name, Kind kind, List<String> wrong) {
         String statement = (kind == Kind.DELETED ? "delete from " : "update ") + name;
+        String copy = cluster.directory() + "/copy";
         Programs.Outcome outcome = cluster.product()
-                .run("restore", "--dry-run", "--yes", "--to", cluster.directory() + "/copy", "--before", statement);
+                .run(
+                        "restore",
+                        "--dry-run",
+                        "--yes",
+                        "--to",
+                        copy + "/data",
+                        "--tablespace-map",
+                        cluster.directory() + "/other=" + copy + "/other",
+                        "--before",
+                        statement);
         String said = outcome.said();
         if (count(statement, said)) {
             assertThat(outcome.exit()).as(said).isEqualTo(8);
