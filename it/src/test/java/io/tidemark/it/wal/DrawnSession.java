@@ -100,8 +100,13 @@ final class DrawnSession implements AutoCloseable {
     }
 
     void truncate(int step, Table table) throws SQLException {
+        String file = "SELECT pg_relation_filenode(" + table.oid() + ")";
+        List<String> before = texts(file);
         run("TRUNCATE ONLY " + table.name());
-        lost(step, Kind.TRUNCATED, table);
+        // A file that the transaction has just made is emptied in place. The manual says that no search finds that.
+        if (!texts(file).equals(before)) {
+            lost(step, Kind.TRUNCATED, table);
+        }
     }
 
     /** An entry has one row if a search must report it. */

@@ -168,8 +168,9 @@ public final class TurningPointSearch {
             }
             throw new RefusedForSafety(
                     String.valueOf(refused.getMessage()),
-                    List.of("searched " + end.words()),
-                    refused.hint().orElse(""));
+                    Stream.concat(refused.details().stream(), Stream.of("searched " + end.words()))
+                            .toList(),
+                    refused.hint().orElseThrow(() -> refused));
         }
     }
 

@@ -17,6 +17,9 @@ final class ChangedRows {
 
     private static final int MESSAGE_BYTES = 16;
 
+    /** SHAREDINVALRELCACHE_ID. Such a message has an OID in place of the hash. */
+    private static final int RELATION_CACHE = -2;
+
     private ChangedRows() {}
 
     /** Returns a test by OID whether the transaction has inserted, updated or deleted the row of an object. */
@@ -25,11 +28,26 @@ final class ChangedRows {
         return oid -> hashes.contains(hash((int) oid));
     }
 
+    /** Returns the OIDs of the relations whose definition the transaction has changed. */
+    static Set<Long> relations(WalRecord record, long database) {
+        return all(record, database).stream()
+                .filter(message -> message.cache() == RELATION_CACHE)
+                .map(message -> Integer.toUnsignedLong(message.hash()))
+                .collect(Collectors.toSet());
+    }
+
     /** Tells one cache that the row with this hash of its key has changed. */
     record Message(int cache, int hash) {}
 
     /** Returns the messages about rows of one database, in their order; none if the record is no commit. */
     static List<Message> of(WalRecord record, long database) {
+        // Messages of other kinds have a negative number in their first byte.
+        return all(record, database).stream()
+                .filter(message -> message.cache() >= 0)
+                .toList();
+    }
+
+    private static List<Message> all(WalRecord record, long database) {
         if (!(MainData.of(record) instanceof XactData.Commit)) {
             return List.of();
         }
@@ -37,12 +55,11 @@ final class ChangedRows {
         Fields in = new Fields(record.mainData());
         int messages = XactReader.untilInvalidations(record, in);
         for (int i = 0; i < messages; i++) {
-            // Messages of other kinds have a negative number in their first byte.
             int cache = (byte) in.number("cache");
             long ofDatabase = in.unsigned("database");
             int hash = in.number("hash");
             in.skip("padding", MESSAGE_BYTES - 12);
-            if (cache >= 0 && ofDatabase == database) {
+            if (ofDatabase == database) {
                 found.add(new Message(cache, hash));
             }
         }

@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.WalRecord;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,11 @@ public sealed interface XactData extends MainData {
     /** Returns a test by OID whether the record commits a transaction that has inserted, updated or deleted the catalog row of an object. */
     static LongPredicate changedRows(WalRecord record, long database) {
         return ChangedRows.objects(record, database);
+    }
+
+    /** Returns the OIDs of the relations whose definition a commit has changed. */
+    static Set<Long> changedRelations(WalRecord record, long database) {
+        return ChangedRows.relations(record, database);
     }
 
     /**

@@ -89,7 +89,7 @@ final class CatalogVersions {
     /** Adds the versions in a backup. Of one object, none may come after those from the WAL. */
     void addStored(List<StoredVersion<CatalogChange>> stored) {
         stored.stream()
-                .sorted(Comparator.comparingInt(CatalogVersions::turn))
+                .sorted(Comparator.comparingInt(CatalogVersions::turn).thenComparing(one -> one.removedBy() == 0))
                 .forEach(one -> add(one.row(), Lsn.INVALID, one.madeBy(), one.removedBy()));
     }
 

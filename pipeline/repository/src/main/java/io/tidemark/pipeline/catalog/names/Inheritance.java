@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +46,11 @@ public final class Inheritance {
     private final Set<Id> everBelow = new HashSet<>();
     private final Map<Long, List<Change>> open = new HashMap<>();
 
+    private Lsn lastChange;
+
+    /** The changes of the transaction that is just committing. It has seen each of them from its record on. */
+    private List<Change> committing = List.of();
+
     public enum Below {
         NO,
         PERHAPS,
@@ -55,6 +59,7 @@ public final class Inheritance {
 
     /** An insert has only a link, a delete only an old place, and an update an old and a new one. */
     private record Change(
+            Lsn lsn,
             @Nullable Link link,
             @Nullable RowPlace from,
             @Nullable RowPlace to) {}
@@ -62,16 +67,17 @@ public final class Inheritance {
     /** @param complete where the backup with these rows has ended */
     Inheritance(List<StoredVersion<Link>> stored, Set<Id> moved, Lsn complete) {
         this.complete = complete;
+        this.lastChange = complete;
         this.moved = moved;
         for (StoredVersion<Link> one : stored) {
             if (one.madeBy() == 0) {
                 note(one.row());
                 put(one.row());
             } else {
-                add(one.madeBy(), new Change(one.row(), null, null));
+                add(one.madeBy(), new Change(Lsn.INVALID, one.row(), null, null));
             }
             if (one.removedBy() != 0) {
-                add(one.removedBy(), new Change(null, one.row().place(), null));
+                add(one.removedBy(), new Change(complete, null, one.row().place(), null));
             }
         }
     }
@@ -88,6 +94,11 @@ public final class Inheritance {
         return Collections.unmodifiableSet(open.keySet());
     }
 
+    /** Returns where the last record begins that {@link #take} has used. A transaction sees the same parents until the next one. */
+    public Lsn lastChange() {
+        return lastChange;
+    }
+
     /** Takes a record that changes rows, and returns whether it may give a table a parent. */
     public boolean take(WalRecord record, RelFileLocator file) {
         if (file.relation() != ChangedFiles.INHERITS
@@ -101,7 +112,8 @@ public final class Inheritance {
                 : CatalogChanges.insertedRow(record)
                         .flatMap(columns -> Link.of(to, columns))
                         .orElse(null);
-        add(record.xid(), new Change(link, from, to));
+        lastChange = record.start().lsn();
+        add(record.xid(), new Change(lastChange, link, from, to));
         return link != null;
     }
 
@@ -130,7 +142,7 @@ public final class Inheritance {
      * Takes a commit.
      *
      * @param xids of the transaction and its subtransactions
-     * @param between runs while the tables that the transaction has attached or detached all have their parents
+     * @param between may ask {@link #isBelow} about the rows of this transaction
      */
     public void commit(WalRecord commit, List<Long> xids, Runnable between) {
         if (open.isEmpty()) {
@@ -142,7 +154,9 @@ public final class Inheritance {
                 .flatMap(List::stream)
                 .toList();
         changes.forEach(this::insert);
+        committing = changes;
         between.run();
+        committing = List.of();
         changes.stream()
                 .filter(change -> change.from() != null && rows.remove(change.from()) == null && change.to() == null)
                 .map(change -> requireNonNull(change.from()).database())
@@ -160,15 +174,15 @@ public final class Inheritance {
         }
     }
 
-    /** VACUUM FULL moves the rows to places that no record names. But a DETACH also changes the partition's row in {@code pg_class}. */
+    /** VACUUM FULL moves the rows to places that no record names. The commit then only says which tables it has changed. */
     private void doubtLinks(WalRecord commit, long database) {
         // While a backup ran, the WAL also deletes rows that the backup no longer has.
         if (commit.start().lsn().isBefore(complete)) {
             return;
         }
-        LongPredicate isChanged = XactData.changedRows(commit, database);
+        Set<Long> changed = XactData.changedRelations(commit, database);
         rows.values().stream()
-                .filter(link -> link.place().database() == database && isChanged.test(link.child()))
+                .filter(link -> link.place().database() == database && changed.contains(link.child()))
                 .forEach(link -> unsure.add(link.place()));
     }
 
@@ -177,17 +191,28 @@ public final class Inheritance {
         return everBelow.contains(table);
     }
 
-    /** Returns whether a table is now a partition or a child of one of these tables, on any level. */
-    public Below isBelow(Id table, Set<Id> parents) {
-        return isBelow(table, parents, new HashSet<>());
+    /**
+     * Returns whether a table is a partition or a child of one of these tables, on any level.
+     *
+     * @param at where the committing transaction has changed rows of the table
+     */
+    public Below isBelow(Id table, Set<Id> parents, Lsn at) {
+        return isBelow(table, parents, at, new HashSet<>());
     }
 
-    private Below isBelow(Id table, Set<Id> parents, Set<RowPlace> passed) {
+    private boolean isSeen(RowPlace place, Lsn at) {
+        return committing.stream()
+                .noneMatch(
+                        change -> change.lsn().isBefore(at) ? place.equals(change.from()) : place.equals(change.to()));
+    }
+
+    private Below isBelow(Id table, Set<Id> parents, Lsn at, Set<RowPlace> passed) {
         Below best = Below.NO;
         for (RowPlace place : places.getOrDefault(table, Set.of())) {
             Link link = rows.get(place);
-            if (link != null && link.childId().equals(table) && passed.add(place)) {
-                Below above = parents.contains(link.parentId()) ? Below.YES : isBelow(link.parentId(), parents, passed);
+            if (link != null && link.childId().equals(table) && isSeen(place, at) && passed.add(place)) {
+                Below above =
+                        parents.contains(link.parentId()) ? Below.YES : isBelow(link.parentId(), parents, at, passed);
                 Below own = above == Below.YES && unsure.contains(place) ? Below.PERHAPS : above;
                 best = own.compareTo(best) > 0 ? own : best;
             }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.rows;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.names.Inheritance;
 import io.tidemark.pipeline.catalog.names.Inheritance.Below;
 import io.tidemark.pipeline.catalog.names.TableNames.Id;
@@ -25,8 +26,8 @@ record Belonging(Below itself, Set<Id> parents) {
         return new Belonging(larger(itself, other.itself), all);
     }
 
-    Below at(Inheritance commit, Id table) {
-        return itself == Below.YES ? itself : larger(itself, commit.isBelow(table, parents));
+    Below at(Inheritance commit, Id table, Lsn change) {
+        return itself == Below.YES ? itself : larger(itself, commit.isBelow(table, parents, change));
     }
 
     private static Below larger(Below a, Below b) {

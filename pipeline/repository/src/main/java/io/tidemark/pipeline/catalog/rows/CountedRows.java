@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.catalog.rows;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.names.Inheritance;
 import io.tidemark.pipeline.catalog.names.TableNames;
 import io.tidemark.pipeline.wal.RowChange;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The rows that one transaction has changed in one table. The table gets its name only after the commit, because that may take a request. */
 final class CountedRows {
@@ -22,12 +24,8 @@ final class CountedRows {
         this.belonging = belonging;
     }
 
-    TableNames.Owner owner() {
-        return owner;
-    }
-
-    Belonging belonging() {
-        return belonging;
+    Inheritance.Below belongs(Inheritance commit) {
+        return belonging.at(commit, owner.id(), last);
     }
 
     /** @param known the names of the stretch that has the record */
@@ -42,12 +40,11 @@ final class CountedRows {
         belonging = belonging.and(now);
     }
 
-    /** Adds the rows of a subtransaction in the same table. */
-    CountedRows and(CountedRows other) {
+    private CountedRows and(CountedRows other) {
         inserted += other.inserted;
         updated += other.updated;
         deleted += other.deleted;
-        belonging = belonging.and(other.belonging);
+
         if (other.last.isAfter(last)) {
             names = other.names;
             last = other.last;
@@ -55,8 +52,11 @@ final class CountedRows {
         return this;
     }
 
-    boolean isEmpty() {
-        return inserted <= 0 && updated == 0 && deleted == 0;
+    /** Adds up the counts of each table, and leaves out the tables in which nothing is left. */
+    static List<CountedRows> summed(List<CountedRows> all) {
+        return all.stream().collect(Collectors.toMap(one -> one.owner, one -> one, CountedRows::and)).values().stream()
+                .filter(one -> one.inserted > 0 || one.updated > 0 || one.deleted > 0)
+                .toList();
     }
 
     /** Returns the tables with the names that they had at their last change, the one with the most rows first. Blocks. */

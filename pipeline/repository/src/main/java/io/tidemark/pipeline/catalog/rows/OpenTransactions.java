@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.names.LoggedOutcomes;
 import io.tidemark.pipeline.catalog.names.TableNames;
 import io.tidemark.pipeline.wal.RowChange;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,7 +22,10 @@ final class OpenTransactions {
     private final Set<Long> moving = new HashSet<>();
 
     /** @param first where the first record begins that was counted */
-    private record Open(Lsn first, Map<TableNames.Owner, CountedRows> tables) {}
+    private record Open(Lsn first, Map<Part, CountedRows> tables) {}
+
+    /** @param since tells the rows before a change of the partitions from those after it */
+    record Part(TableNames.Owner owner, Lsn since) {}
 
     /** Takes each change of any table, and returns whether it is only the second half of a move between partitions. */
     boolean completesMove(long xid, RowChange change) {
@@ -33,10 +37,10 @@ final class OpenTransactions {
     }
 
     /** Returns the counts of one transaction in one table, to which the caller adds a change. */
-    CountedRows of(long xid, TableNames.Owner owner, TableNames names, Lsn at, Belonging belonging) {
+    CountedRows of(long xid, Part part, TableNames names, Lsn at, Belonging belonging) {
         return open.computeIfAbsent(xid, first -> new Open(at, new HashMap<>(2)))
                 .tables()
-                .computeIfAbsent(owner, first -> new CountedRows(owner, names, at, belonging));
+                .computeIfAbsent(part, first -> new CountedRows(part.owner(), names, at, belonging));
     }
 
     /** Forgets a transaction with its subtransactions, and returns what they have changed. */
@@ -44,15 +48,15 @@ final class OpenTransactions {
         if (open.isEmpty() && moving.isEmpty()) {
             return List.of();
         }
-        Map<TableNames.Owner, CountedRows> sums = new HashMap<>();
+        List<CountedRows> all = new ArrayList<>();
         for (Long xid : xids) {
             moving.remove(xid);
             Open ended = open.remove(xid);
             if (ended != null) {
-                ended.tables().forEach((owner, counts) -> sums.merge(owner, counts, CountedRows::and));
+                all.addAll(ended.tables().values());
             }
         }
-        return sums.values().stream().filter(one -> !one.isEmpty()).toList();
+        return all;
     }
 
     /** Returns the IDs of the transactions that have not ended. */

@@ -211,13 +211,13 @@ public final class RowSearch {
                             : null;
                     TableNames.Owner owner = change == null ? null : names.ownerOf(change.file(), at);
                     if (change != null && owner != null && !open.completesMove(record.xid(), change)) {
-                        open.of(xids.first(), owner, names, at, Belonging.WANTED)
+                        open.of(xids.first(), new OpenTransactions.Part(owner, first), names, at, Belonging.WANTED)
                                 .add(change, names, at, Belonging.WANTED);
                     }
                 }));
             }
         }
-        return new Counted(CountedRows.named(open.end(List.of(xids.first()))), isComplete);
+        return new Counted(CountedRows.named(CountedRows.summed(open.end(List.of(xids.first())))), isComplete);
     }
 
     private static boolean mayHave(LogFacts facts, NavigableSet<Long> xids) {

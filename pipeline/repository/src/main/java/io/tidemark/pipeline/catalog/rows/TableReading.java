@@ -151,7 +151,8 @@ final class TableReading {
         if (owner != null && !open.completesMove(xid, change) && wanted.kinds().contains(change.kind())) {
             Belonging belonging = tables.of(owner, at);
             if (!belonging.equals(Belonging.NONE)) {
-                open.of(xid, owner, names, at, belonging).add(change, names, at, belonging);
+                open.of(xid, new OpenTransactions.Part(owner, inheritance.lastChange()), names, at, belonging)
+                        .add(change, names, at, belonging);
             }
         }
     }
@@ -160,11 +161,10 @@ final class TableReading {
         if (rows.isEmpty()) {
             return;
         }
-        Map<Below, List<CountedRows>> sorted = rows.stream()
-                .collect(Collectors.groupingBy(
-                        one -> one.belonging().at(inheritance, one.owner().id())));
-        List<CountedRows> sure = sorted.getOrDefault(Below.YES, List.of());
-        List<CountedRows> unsure = sorted.getOrDefault(Below.PERHAPS, List.of());
+        Map<Below, List<CountedRows>> sorted =
+                rows.stream().collect(Collectors.groupingBy(one -> one.belongs(inheritance)));
+        List<CountedRows> sure = CountedRows.summed(sorted.getOrDefault(Below.YES, List.of()));
+        List<CountedRows> unsure = CountedRows.summed(sorted.getOrDefault(Below.PERHAPS, List.of()));
         Lsn at = record.start().lsn();
         long xid = commit.xidIn(record);
         if (!sure.isEmpty() || !unsure.isEmpty()) {
