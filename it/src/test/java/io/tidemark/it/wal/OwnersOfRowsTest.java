@@ -110,7 +110,8 @@ final class OwnersOfRowsTest {
             run(
                     session,
                     "CREATE TABLE notes AS SELECT 1 AS id",
-                    "DROP TABLE notes",
+                    "CREATE TABLE other AS SELECT 1 AS id",
+                    "DROP TABLE notes, other",
                     "CREATE DATABASE tenant TEMPLATE postgres");
             try (Connection tenant = server.connect("tenant")) {
                 run(tenant, "DROP TABLE notes");
@@ -127,6 +128,15 @@ final class OwnersOfRowsTest {
                         "--before",
                         "drop table notes"))
                 .contains("there may be a later one", "whose name is not known", "--exclusive");
+        assertThat(cluster.run(
+                                "restore",
+                                "--dry-run",
+                                "--to",
+                                cluster.directory() + "/copy",
+                                "--before",
+                                "drop table other")
+                        .output())
+                .contains("public.other was dropped");
     }
 
     /** The archive of a cluster that is older than Tidemark has no CREATE TABLE. */

@@ -339,7 +339,7 @@ public final class ArchivedLog {
                         : passedOver(facts).map(found -> new SegmentLog(segment, archived, found))));
     }
 
-    /** Returns up to where the repository has a segment's WAL. That is its end, unless it is unfinished. Empty if it is missing. */
+    /** Returns up to where the repository has the WAL of a segment, which may be unfinished. Empty if it is missing. */
     public Mono<Lsn> endOf(WalSegmentName segment) {
         return segments.find(segment)
                 .flatMap(form -> form.isUnfinished()

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +160,15 @@ final class CatalogVersions {
     /** Returns the OIDs of the databases that are not among the given ones. */
     LongStream newDatabases(Set<Long> old) {
         return databases.stream().filter(oid -> !old.contains(oid)).mapToLong(Long::longValue);
+    }
+
+    /** Returns the names that a relation with this OID has had in any database. A database gets the OIDs of its template. */
+    Set<String> namesInAnyDatabase(long oid) {
+        return databases.stream()
+                .flatMap(database ->
+                        objects.getOrDefault(new Key(NamingCatalog.RELATION, database, oid), List.of()).stream())
+                .map(one -> one.row().name())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the versions that name each file, also those that do not count. */

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.pipeline.wal.encoding.ServerEncoding.mayBeGuessedAs;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -13,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -92,7 +95,7 @@ public final class DropSearch {
                 way, stretch, catalogs, stored, segment -> segment.compareTo(last) <= 0 || stretch.backup() == null);
         return new Replay(log, names.versions(), stretch)
                 .newestFirst(names.segments())
-                .map(removed -> fitting(removed, wanted, unnamed))
+                .map(removed -> fitting(removed, wanted, names.versions(), unnamed))
                 .filter(removed -> !removed.objects().isEmpty())
                 .filter(removed -> wanted.what() != WantedName.What.SCHEMA
                         || new SchemaDrop(log, names.files(), removed)
@@ -100,12 +103,23 @@ public final class DropSearch {
                                         spans, Lsn.INVALID, removed.lsn().plus(1), log.segmentSize())));
     }
 
-    private static RemovedObjects fitting(RemovedObjects removed, WantedName wanted, Consumer<RemovedObjects> unnamed) {
+    private static RemovedObjects fitting(
+            RemovedObjects removed, WantedName wanted, CatalogVersions names, Consumer<RemovedObjects> unnamed) {
         Map<WantedName.Fit, List<RemovedObject>> objects = removed.objects().stream()
+                .filter(object -> !isCopyOfAnother(object, wanted, names))
                 .collect(Collectors.groupingBy(object -> wanted.fit(removed.databaseName(), object)));
         Optional.ofNullable(objects.get(WantedName.Fit.UNKNOWN))
                 .map(removed::with)
                 .ifPresent(unnamed);
         return removed.with(objects.getOrDefault(WantedName.Fit.YES, List.of()));
+    }
+
+    /** A relation that a new database has from its template has no name there, but the template shows that it is not the wanted one. */
+    private static boolean isCopyOfAnother(RemovedObject object, WantedName wanted, CatalogVersions names) {
+        if (object.name() != null || wanted.name() == null) {
+            return false;
+        }
+        Set<String> originals = names.namesInAnyDatabase(object.oid());
+        return !originals.isEmpty() && originals.stream().noneMatch(name -> mayBeGuessedAs(wanted.name(), name));
     }
 }

@@ -186,7 +186,7 @@ public record SchemaExport(
                 notes.all()
                         .add(
                                 "the rows refer to " + Plural.of(objects, "large object")
-                                        + ", which the dump does not have. DROP SCHEMA leaves"
+                                        + ", which the dump does not have. The drop of a schema leaves"
                                         + " large objects in the database; if they are gone, --table brings them back with their tables");
             }
         } catch (IOException e) {
