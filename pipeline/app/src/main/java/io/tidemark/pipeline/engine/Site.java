@@ -15,7 +15,7 @@ import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.hint.ClusterHints;
-import io.tidemark.pipeline.inspect.find.LiveServer;
+import io.tidemark.pipeline.inspect.server.LiveServer;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeptKeyset;
 import io.tidemark.pipeline.keys.KeyServers;

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.inspect.before;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -11,9 +12,9 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.inspect.find.LiveServer;
-import io.tidemark.pipeline.inspect.find.ServerAnswer;
-import io.tidemark.pipeline.inspect.find.ServerAnswer.Position;
+import io.tidemark.pipeline.inspect.server.LiveServer;
+import io.tidemark.pipeline.inspect.server.ServerAnswer;
+import io.tidemark.pipeline.inspect.server.ServerAnswer.Position;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -50,8 +51,11 @@ public final class ArchiveWait {
     /** Null until a repository lacks the WAL. */
     private @Nullable Attempt attempt;
 
-    /** @param looks how often the repositories may still be asked, all together */
-    private record Attempt(Optional<String> obstacle, AtomicLong looks) {}
+    /**
+     * @param obstacle why no segment was switched; null if one was
+     * @param looks how often the repositories may still be asked, all together
+     */
+    private record Attempt(@Nullable String obstacle, AtomicLong looks) {}
 
     /** @param answer of that server */
     public ArchiveWait(LiveServer server, ServerAnswer answer, Scheduler timer) {
@@ -87,10 +91,10 @@ public final class ArchiveWait {
                 throw refusal(
                         "the server has WAL up to " + position.end().lsn() + ", but repository \"" + repository.name()
                                 + "\" lacks segment " + lacking.getFirst() + ": "
-                                + made.obstacle()
-                                        .orElse("it has not arrived within " + PATIENCE.toSeconds()
-                                                + " s after a switch"),
-                        made.obstacle().isEmpty()
+                                + requireNonNullElse(
+                                        made.obstacle(),
+                                        "it has not arrived within " + PATIENCE.toSeconds() + " s after a switch"),
+                        made.obstacle() == null
                                 ? "`tidemark check` shows why archiving is behind. Wait for it"
                                 : "let a superuser run SELECT pg_catalog.pg_switch_wal() on a primary that archives");
             }
@@ -107,7 +111,8 @@ public final class ArchiveWait {
                     ? server.switchSegment().map(why -> "the segment could not be switched: " + why)
                     : Optional.of("archive_mode is off");
         }
-        return new Attempt(obstacle, new AtomicLong((obstacle.isEmpty() ? PATIENCE : FOR_STREAMED).dividedBy(PAUSE)));
+        return new Attempt(
+                obstacle.orElse(null), new AtomicLong((obstacle.isEmpty() ? PATIENCE : FOR_STREAMED).dividedBy(PAUSE)));
     }
 
     /** Returns the last segments of the server that may not be archived yet, the oldest first. */

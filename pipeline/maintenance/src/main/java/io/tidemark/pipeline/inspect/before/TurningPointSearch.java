@@ -23,7 +23,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
 import io.tidemark.pipeline.inspect.find.SearchEnd;
-import io.tidemark.pipeline.inspect.find.ServerAnswer;
+import io.tidemark.pipeline.inspect.server.ServerAnswer;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;

@@ -23,6 +23,7 @@ import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.inspect.server.ServerAnswer;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.inspect.server.ServerAnswer;
 import io.tidemark.pipeline.json.Json;
 import org.jspecify.annotations.Nullable;
 

@@ -25,9 +25,9 @@ final class HarmlessHintsTest {
     /** Commands that write into the files of a stopped server without knowing pg_tde, or that delete for good. */
     private static final Pattern DESTROYS = Pattern.compile("pg_checksums|pg_resetwal|pg_rewind|\\brm |DROP ");
 
-    /** Their commands remove only what a rehearsal has made in its own scratch directory. */
+    /** Their commands change only a scratch copy, or remove its directory. */
     private static final List<String> ABOUT_SCRATCH_COPIES =
-            List.of("RehearseOperation.java", "ScratchPlace.java", "Amcheck.java");
+            List.of("RehearseOperation.java", "ScratchPlace.java", "Amcheck.java", "OuterParents.java");
 
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\\\n]|\\\\.)*)\"");
 

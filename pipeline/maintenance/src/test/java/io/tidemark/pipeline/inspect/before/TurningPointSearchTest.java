@@ -10,7 +10,7 @@ import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.inspect.find.ServerAnswer;
+import io.tidemark.pipeline.inspect.server.ServerAnswer;
 import io.tidemark.pipeline.wal.MadeNames;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.RowChange;

@@ -14,7 +14,6 @@ import io.tidemark.pipeline.wal.heap.CatalogRow;
 import io.tidemark.pipeline.wal.heap.HeapRow;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.heap.RelationKind;
-import io.tidemark.pipeline.wal.heap.RowPlace;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -8,7 +8,6 @@ import io.tidemark.pipeline.catalog.names.StoredCatalogs.Link;
 import io.tidemark.pipeline.catalog.names.TableNames.Id;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.CatalogChanges;
-import io.tidemark.pipeline.wal.heap.RowPlace;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.util.ArrayDeque;

@@ -15,7 +15,6 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
-import io.tidemark.pipeline.wal.heap.RowPlace;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.nio.ByteBuffer;

@@ -19,7 +19,6 @@ import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
-import io.tidemark.pipeline.wal.heap.RowPlace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.catalog.names;
 
 import io.tidemark.pipeline.catalog.names.TableNames.Id;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
-import io.tidemark.pipeline.wal.heap.RowPlace;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.wal.heap;
+package io.tidemark.pipeline.catalog.names;
 
 import io.tidemark.pipeline.wal.BlockReference;
 import io.tidemark.pipeline.wal.RmgrId;
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number in its page, from 1
  */
-public record RowPlace(long database, long file, long block, int number) {
+record RowPlace(long database, long file, long block, int number) {
     private static final int OLD_NUMBER_AT = 4;
     private static final int UPDATED_NUMBER_AT = 12;
 
     /** Returns the version that a record deletes or replaces; empty for other records. */
-    public static Optional<RowPlace> leftBy(WalRecord record) {
+    static Optional<RowPlace> leftBy(WalRecord record) {
         RowChange.Kind kind = kind(record);
         // An update that moves the row to another page names the old page second.
         return kind == null || kind == RowChange.Kind.INSERTED
@@ -30,7 +30,7 @@ public record RowPlace(long database, long file, long block, int number) {
     }
 
     /** Returns the one version that a record inserts, or that an update makes; empty for other records. */
-    public static Optional<RowPlace> madeBy(WalRecord record) {
+    static Optional<RowPlace> madeBy(WalRecord record) {
         RowChange.Kind kind = kind(record);
         return kind == null || kind == RowChange.Kind.DELETED
                 ? Optional.empty()

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.inspect.find;
+package io.tidemark.pipeline.inspect.server;
 
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.inspect.find;
+package io.tidemark.pipeline.inspect.server;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
