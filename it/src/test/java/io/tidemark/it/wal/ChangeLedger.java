@@ -23,7 +23,9 @@ final class ChangeLedger {
         UPDATED,
         DELETED,
         DROPPED,
-        TRUNCATED
+        TRUNCATED,
+        /** A table has got a name, which its transaction may take away again before anybody else sees it. */
+        NAMED
     }
 
     /** @param name with its schema */
@@ -51,6 +53,7 @@ final class ChangeLedger {
         present.forEach(table -> names.add(table.name()));
         committed.values().stream()
                 .flatMap(List::stream)
+                .filter(entry -> entry.kind() != Kind.NAMED)
                 .flatMap(entry -> entry.line().stream())
                 .forEach(table -> names.add(table.name()));
         return names;
@@ -90,6 +93,7 @@ final class ChangeLedger {
     /** Returns the names under which a transaction has changed rows. */
     List<String> changedBy(long xid) {
         return committed.getOrDefault(xid, List.of()).stream()
+                .filter(entry -> entry.kind() != Kind.NAMED)
                 .map(entry -> entry.line().get(0).name())
                 .toList();
     }

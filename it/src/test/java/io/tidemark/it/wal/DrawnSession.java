@@ -92,6 +92,14 @@ final class DrawnSession implements AutoCloseable {
         }
     }
 
+    void define(int step, String ddl) throws SQLException {
+        List<Table> before = tables();
+        run(ddl);
+        tables().stream()
+                .filter(table -> !before.contains(table))
+                .forEach(table -> entries.add(new Entry(step, Kind.NAMED, List.of(table), 0)));
+    }
+
     void drop(int step, Table table) throws SQLException {
         List<Table> before = tables();
         run("DROP TABLE " + table.name() + " CASCADE");

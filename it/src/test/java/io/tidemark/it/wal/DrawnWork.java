@@ -216,7 +216,7 @@ final class DrawnWork {
                     ? statements.creation(schema)
                     : statements.change(name, statements.oneOf(tables).name(), parent(session, table), schema);
             note(client + " " + ddl);
-            session.run(ddl);
+            session.define(step, ddl);
         }
     }
 
