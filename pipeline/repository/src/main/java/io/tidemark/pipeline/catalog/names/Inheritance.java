@@ -88,6 +88,16 @@ public final class Inheritance {
         return files;
     }
 
+    /** A backup does not say where an open transaction has detached a table, but the reading of the stretch before may have seen it. */
+    public void takePositionsFrom(Inheritance earlier) {
+        open.forEach((xid, changes) -> changes.replaceAll(change -> earlier.open.getOrDefault(xid, List.of()).stream()
+                .filter(seen -> change.from() != null
+                        && seen.to() == null
+                        && change.from().equals(seen.from()))
+                .findFirst()
+                .orElse(change)));
+    }
+
     /** Returns the transactions whose end is needed. */
     public Set<Long> openTransactions() {
         return Collections.unmodifiableSet(open.keySet());
@@ -156,11 +166,12 @@ public final class Inheritance {
         committing = changes;
         between.run();
         committing = List.of();
-        changes.stream()
-                .filter(change -> change.from() != null && rows.remove(change.from()) == null && change.to() == null)
+        Set<Long> unexplained = changes.stream()
+                .filter(change -> change.from() != null && change.to() == null && !rows.containsKey(change.from()))
                 .map(change -> requireNonNull(change.from()).database())
-                .collect(Collectors.toSet())
-                .forEach(database -> doubtLinks(commit, database));
+                .collect(Collectors.toSet());
+        changes.stream().flatMap(change -> Stream.ofNullable(change.from())).forEach(rows::remove);
+        unexplained.forEach(database -> doubtLinks(commit, database));
     }
 
     private void insert(Change change) {

@@ -112,6 +112,7 @@ public final class RowSearch {
         OpenTransactions open = new OpenTransactions();
         Set<String> doubts = new LinkedHashSet<>();
         boolean isKnown = false;
+        TableReading before = null;
         for (Stretch stretch : stretches) {
             Lsn end = earlier(to, stretch.end());
             TableNames names = stretch.equals(last) ? lastNames : names(stretch, end);
@@ -120,6 +121,10 @@ public final class RowSearch {
                 doubts.add("the names of tables cannot be read from backup " + backup.label());
             }
             TableReading reading = new TableReading(log, wanted, stretch, names, atTheEnd, open);
+            if (before != null) {
+                reading.follow(before);
+            }
+            before = reading;
             read(spans(stretch, to), found -> reading.read(found, later(from, stretch.from()), end, commits), doubts);
             isKnown |= reading.knowsTheName();
         }

@@ -65,6 +65,11 @@ final class TableReading {
         this.inheritsFiles = tables.includesChildren() ? inheritance.files() : Set.of();
     }
 
+    /** Takes over what the reading of the stretch before knows about open transactions. */
+    void follow(TableReading earlier) {
+        inheritance.takePositionsFrom(earlier.inheritance);
+    }
+
     /** Returns whether a table has the wanted name in this stretch. */
     boolean knowsTheName() {
         return tables.knowsTheName();

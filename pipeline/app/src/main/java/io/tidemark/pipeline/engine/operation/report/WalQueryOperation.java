@@ -62,10 +62,10 @@ public record WalQueryOperation(
      */
     public Searched find(LogQuery query, Consumer<Throwable> skipped) {
         // The server is asked beside the search, so that one that is lost does not hold it up for long.
-        CompletableFuture<ServerAnswer> server =
+        CompletableFuture<@Nullable ServerAnswer> server =
                 sequential(() -> site.server(cluster).ask()).toFuture();
         try {
-            return find(query, Mono.fromFuture(server, /* suppressCancel= */ true), skipped);
+            return find(query, Mono.<ServerAnswer>fromFuture(server, /* suppressCancel= */ true), skipped);
         } finally {
             server.cancel(true);
         }
