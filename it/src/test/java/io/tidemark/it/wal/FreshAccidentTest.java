@@ -8,6 +8,8 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -145,6 +147,11 @@ final class FreshAccidentTest {
                 assertThat(refused(cluster, reach(cluster.connection(standby.server()))))
                         .contains("leads to a standby");
                 assertThat(refused(cluster, primary + " user=nobody")).contains("does not say where its WAL ends");
+                // The kernel accepts the connections of a frozen server, as it does those of this socket.
+                try (ServerSocket frozen = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+                    assertThat(refused(cluster, reach("host=127.0.0.1 sslmode=disable port=" + frozen.getLocalPort())))
+                            .contains("does not say where its WAL ends");
+                }
                 assertThat(refused(cluster, primary)).contains("has not arrived within");
                 assertThat(cluster.run("restore", restore(cluster, "copy", primary, ARCHIVED_ONLY))
                                 .output())

@@ -54,26 +54,31 @@ public final class PostgresClient {
      * the database and the default one does not exist, the session uses {@code postgres}.
      */
     public Mono<PostgresConnection> connect(ConnectionSettings settings, SessionMode mode) {
-        return search(settings, mode).onErrorResume(PostgresFailed.class, failure -> {
+        return connect(settings, mode, () -> {});
+    }
+
+    /** @param accepted runs on an event loop whenever a host accepts a connection, also if no session follows */
+    public Mono<PostgresConnection> connect(ConnectionSettings settings, SessionMode mode, Runnable accepted) {
+        return search(settings, mode, accepted).onErrorResume(PostgresFailed.class, failure -> {
             boolean absent = failure.sqlState().filter(NO_DATABASE::equals).isPresent();
             return absent && settings.elsewhere().isPresent()
-                    ? search(settings.elsewhere().get(), mode)
+                    ? search(settings.elsewhere().get(), mode, accepted)
                     : Mono.error(failure);
         });
     }
 
-    private Mono<PostgresConnection> search(ConnectionSettings settings, SessionMode mode) {
+    private Mono<PostgresConnection> search(ConnectionSettings settings, SessionMode mode, Runnable accepted) {
         return Mono.defer(() -> {
             List<HostAddress> hosts = new ArrayList<>(settings.hosts());
             if (settings.isLoadBalanced()) {
                 Collections.shuffle(hosts, random);
             }
             TargetSessionAttributes target = settings.targetSessionAttributes();
-            Mono<PostgresConnection> found = new Search(settings, mode, target).among(hosts);
+            Mono<PostgresConnection> found = new Search(settings, mode, target, accepted).among(hosts);
             return target == TargetSessionAttributes.PREFER_STANDBY
                     ? found.onErrorResume(
                             PostgresFailed.class,
-                            none -> new Search(settings, mode, TargetSessionAttributes.ANY).among(hosts))
+                            none -> new Search(settings, mode, TargetSessionAttributes.ANY, accepted).among(hosts))
                     : found;
         });
     }
@@ -83,9 +88,11 @@ public final class PostgresClient {
         private final ConnectionSettings settings;
         private final SessionMode mode;
         private final TargetSessionAttributes target;
+        private final Runnable accepted;
         private final List<PostgresFailed> failures = new ArrayList<>();
 
-        Search(ConnectionSettings settings, SessionMode mode, TargetSessionAttributes target) {
+        Search(ConnectionSettings settings, SessionMode mode, TargetSessionAttributes target, Runnable accepted) {
+            this.accepted = accepted;
             this.settings = settings;
             this.mode = mode;
             this.target = target;
@@ -142,7 +149,7 @@ public final class PostgresClient {
 
         private Mono<PostgresConnection> started(HostAddress host, PostgresDialer dialer, Map<String, String> first) {
             SessionStart start = new SessionStart(login(host, first), settings.connectTimeout(), files, random);
-            return dialer.dial()
+            return dialer.dial(accepted)
                     .flatMap(wire -> start.on(wire).flatMap(parameters -> {
                         Mono<PostgresConnection> session = Mono.fromCallable(() -> {
                             ServerFacts server = ServerFacts.of(wire.where(), parameters);

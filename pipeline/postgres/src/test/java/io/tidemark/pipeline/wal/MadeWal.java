@@ -27,6 +27,7 @@ public final class MadeWal {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final List<Lsn> records = new ArrayList<>();
     private int timeline = 1;
+    private long system = SYSTEM;
     private Lsn last = Lsn.INVALID;
 
     private MadeWal(Lsn start, int segmentBytes, int blockBytes, int magic) {
@@ -129,6 +130,12 @@ public final class MadeWal {
     }
 
     /** Returns the position of the first byte. */
+    /** Must be called before the first record. */
+    public MadeWal ofSystem(long identifier) {
+        system = identifier;
+        return this;
+    }
+
     public Lsn start() {
         return start;
     }
@@ -387,7 +394,7 @@ public final class MadeWal {
         header.putShort((short) magic).putShort((short) (flags | (first ? 0x2 : 0)));
         header.putInt(timeline).putLong(position().value()).putInt(remaining).putInt(0);
         if (first) {
-            header.putLong(SYSTEM).putInt(segmentBytes).putInt(blockBytes);
+            header.putLong(system).putInt(segmentBytes).putInt(blockBytes);
         }
         out.writeBytes(bytes);
     }

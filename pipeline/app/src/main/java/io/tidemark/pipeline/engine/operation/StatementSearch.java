@@ -14,6 +14,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.ArchiveWait;
 import io.tidemark.pipeline.inspect.before.Candidates;
+import io.tidemark.pipeline.inspect.before.StatementAbsent;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.TurningPointSearch;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
@@ -45,8 +46,8 @@ record StatementSearch(
      * the last WAL of the server.
      *
      * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
-     * @return if none contains it, fails with the failure of the first repository that was searched; if none could be searched,
-     *     with that of the first one
+     * @return if none contains it, fails with the first doubt, or else with the first "not found"; if none could be searched,
+     *     with the failure of the first one
      */
     TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
         AtomicBoolean asked = new AtomicBoolean();
@@ -69,9 +70,10 @@ record StatementSearch(
                 goal.timeline(), goal.timeline() != null || goal.follow() == RecoveryGoal.Follow.LATEST, answer);
         RuntimeException first = null;
         RefusedForSafety notThere = null;
+        RefusedForSafety doubt = null;
         for (RepositorySettings settings : sorted) {
-            if (hasRequired && settings.requirement() != Requirement.REQUIRED && notThere == null) {
-                throw mayLag(settings, requireNonNull(first));
+            if (hasRequired && settings.requirement() != Requirement.REQUIRED && (notThere == null || doubt != null)) {
+                throw doubt != null ? doubt : mayLag(settings, requireNonNull(first));
             }
             Mono<Repository> opening = openings.apply(settings);
             try (Repository repository = await(opening)) {
@@ -79,18 +81,20 @@ record StatementSearch(
                 return TurningPointSearch.find(repository, systems, along, statement, once, site.cpu());
             } catch (BranchUndecided undecided) {
                 throw undecided.refusal();
+            } catch (StatementAbsent absent) {
+                notThere = notThere == null ? absent.refusal() : notThere;
             } catch (RuntimeException failure) {
                 if (asked.get()) {
                     // A repository that lags may have only one of the candidates, and must not decide instead.
                     throw failure;
                 }
                 first = first == null ? failure : first;
-                if (notThere == null && failure instanceof RefusedForSafety refused) {
-                    notThere = refused;
+                if (doubt == null && failure instanceof RefusedForSafety refused) {
+                    doubt = refused;
                 }
             }
         }
-        throw notThere != null ? notThere : requireNonNull(first);
+        throw doubt != null ? doubt : notThere != null ? notThere : requireNonNull(first);
     }
 
     private static RefusedForSafety mayLag(RepositorySettings optional, Throwable why) {

@@ -34,7 +34,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
 
     private static final int MOST_LISTED = 10;
 
-    /** Fails with {@link RefusedForSafety} if no transaction fits, or with the error of a segment that may have one and cannot be read. */
+    /** Fails with {@link StatementAbsent} if no transaction fits, or with the error of a segment that may have one and cannot be read. */
     Candidates find(UndoneStatement statement, RowChange.Kind kind) {
         TimeWindow window = new TimeWindow(statement.since(), Instant.MAX);
         Lsn begin = window.begin(log, path);
@@ -54,7 +54,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                         ? "--xid names a transaction in the WAL before it"
                         : "--time or --lsn restores to a point in the WAL before it");
         if (found.count() == 0 && unsure.kept().isEmpty()) {
-            throw skipped.orElseGet(() -> notFound(statement, searched));
+            throw skipped.isPresent() ? skipped.get() : new StatementAbsent(notFound(statement, searched));
         }
         List<String> doubts = new ArrayList<>(unsure.doubts());
         doubts.addAll(searched.doubts());

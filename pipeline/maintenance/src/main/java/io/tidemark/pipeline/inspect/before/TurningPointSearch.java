@@ -57,6 +57,9 @@ public final class TurningPointSearch {
     private final RowSearch rows;
     private final SearchEnd end;
 
+    /** The removals that the search has passed, and whose objects have no known name. */
+    private final List<RemovedObjects> unnamed = new ArrayList<>();
+
     private TurningPointSearch(
             String repository,
             ArchivedLog log,
@@ -73,7 +76,7 @@ public final class TurningPointSearch {
     }
 
     /**
-     * Returns the position before the statement. Fails with {@link RefusedForSafety} if no transaction matches; the message
+     * Returns the position before the statement. Fails with {@link StatementAbsent} if no transaction matches; its message
      * names similar objects.
      *
      * @param systems where to search, in this order; empty if the repository has only one. A DELETE or an UPDATE is searched only in the first
@@ -86,17 +89,29 @@ public final class TurningPointSearch {
             UndoneStatement statement,
             Candidates.Choice choice,
             Scheduler cpu) {
+        TurningPointSearch search = null;
         try {
-            return findIn(repository, systems.isEmpty() ? null : systems.get(0), asked, statement, choice, cpu);
-        } catch (RefusedForSafety notThere) {
-            if (systems.size() > 1 && statement.rows().isEmpty()) {
-                try {
-                    return find(repository, systems.subList(1, systems.size()), asked, statement, choice, cpu);
-                } catch (RefusedForSafety neither) {
-                    notThere.addSuppressed(neither);
-                }
+            search = in(repository, systems.isEmpty() ? null : systems.get(0), asked, cpu);
+            return search.find(statement, choice);
+        } catch (StatementAbsent absent) {
+            if (systems.size() < 2 || statement.rows().isPresent()) {
+                throw absent;
             }
-            throw notThere;
+            TurningPoint earlier;
+            try {
+                earlier = find(repository, systems.subList(1, systems.size()), asked, statement, choice, cpu);
+            } catch (StatementAbsent neither) {
+                absent.refusal().addSuppressed(neither.refusal());
+                throw absent;
+            }
+            if (search != null) {
+                search.requireNoLaterOne(
+                        statement,
+                        Lsn.INVALID,
+                        "--system-identifier " + earlier.system()
+                                + " searches only the WAL from before the major upgrade, which has the one that was found");
+            }
+            return earlier;
         }
     }
 
@@ -109,17 +124,12 @@ public final class TurningPointSearch {
      */
     public record Along(@Nullable TimelineId timeline, boolean chosen, ServerAnswer server) {}
 
-    private static TurningPoint findIn(
-            Repository repository,
-            @Nullable SystemIdentifier system,
-            Along asked,
-            UndoneStatement statement,
-            Candidates.Choice choice,
-            Scheduler cpu) {
-        Supplier<RefusedForSafety> noWal = () -> new RefusedForSafety(
+    private static TurningPointSearch in(
+            Repository repository, @Nullable SystemIdentifier system, Along asked, Scheduler cpu) {
+        Supplier<StatementAbsent> noWal = () -> new StatementAbsent(new RefusedForSafety(
                 repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
                         + ", so the statement cannot be found",
-                "`tidemark info` shows what the repository has");
+                "`tidemark info` shows what the repository has"));
         ArchivedLog log = awaitOptional(ArchivedLog.of(repository, system)).orElseThrow(noWal);
         List<LogSpan> spans = ArchivedPath.spans(log, asked.timeline());
         if (spans.size() > 1 && !asked.chosen()) {
@@ -129,8 +139,7 @@ public final class TurningPointSearch {
             }
         }
         return of(repository.name(), log, spans, asked.timeline(), asked.server(), cpu)
-                .orElseThrow(noWal)
-                .find(statement, choice);
+                .orElseThrow(noWal);
     }
 
     /**
@@ -162,16 +171,21 @@ public final class TurningPointSearch {
     TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
         try {
             return search(statement, choice);
+        } catch (StatementAbsent absent) {
+            throw new StatementAbsent(withEnd(absent.refusal()));
         } catch (RefusedForSafety refused) {
-            if (end.caveat() == null) {
-                throw refused;
-            }
-            throw new RefusedForSafety(
-                    String.valueOf(refused.getMessage()),
-                    Stream.concat(refused.details().stream(), Stream.of("searched " + end.words()))
-                            .toList(),
-                    refused.hint().orElseThrow(() -> refused));
+            throw withEnd(refused);
         }
+    }
+
+    private RefusedForSafety withEnd(RefusedForSafety refused) {
+        return end.caveat() == null
+                ? refused
+                : new RefusedForSafety(
+                        String.valueOf(refused.getMessage()),
+                        Stream.concat(refused.details().stream(), Stream.of("searched " + end.words()))
+                                .toList(),
+                        refused.hint().orElseThrow(() -> refused));
     }
 
     private TurningPoint search(UndoneStatement statement, Candidates.Choice choice) {
@@ -187,7 +201,6 @@ public final class TurningPointSearch {
     private TurningPoint newestRemoval(UndoneStatement statement) {
         List<LogSpan> way = path.spans();
         String column = statement.column();
-        List<RemovedObjects> unnamed = new ArrayList<>();
         Stream<RemovedObjects> matching = column == null
                 ? removals.newestFirst(way, statement.wanted(), unnamed::add).filter(statement::isOf)
                 : removals.newestOfColumn(way, statement.wanted(), column).stream();
@@ -206,7 +219,7 @@ public final class TurningPointSearch {
             throw skipped.get();
         }
         if (found.isEmpty()) {
-            throw new RefusedForSafety(
+            throw new StatementAbsent(new RefusedForSafety(
                     "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
                             + way.get(0).first() + " to "
                             + way.get(way.size() - 1).last(),
@@ -216,16 +229,20 @@ public final class TurningPointSearch {
                                     statement,
                                     removals.newestFirst(way, WantedName.ANY)
                                             .limit(1000)
-                                            .toList()));
+                                            .toList())));
         }
-        requireNoLaterOne(statement, newest, unnamed.stream().filter(statement::isOf));
+        requireNoLaterOne(
+                statement,
+                newest,
+                "--lsn " + newest + " --exclusive instead of --before restores to just before the one that was found");
         return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
     }
 
     /** Fails if the WAL after the newest match has a gap, or removes something whose name is not known. */
-    private void requireNoLaterOne(UndoneStatement statement, Lsn newest, Stream<RemovedObjects> unnamed) {
+    private void requireNoLaterOne(UndoneStatement statement, Lsn newest, String hint) {
         Stream.concat(
-                        unnamed.filter(one -> one.lsn().isAfter(newest))
+                        unnamed.stream()
+                                .filter(one -> statement.isOf(one) && one.lsn().isAfter(newest))
                                 .map(one -> "transaction " + one.xid() + " has "
                                         + one.objects().get(0).how() + " "
                                         + one.objects().get(0) + ", at "
@@ -234,9 +251,7 @@ public final class TurningPointSearch {
                 .findFirst()
                 .ifPresent(doubt -> {
                     throw new RefusedForSafety(
-                            "a " + statement + " was found, but there may be a later one: " + doubt,
-                            "--lsn " + newest
-                                    + " --exclusive instead of --before restores to just before the one that was found");
+                            "a " + statement + " was found, but there may be a later one: " + doubt, hint);
                 });
     }
 

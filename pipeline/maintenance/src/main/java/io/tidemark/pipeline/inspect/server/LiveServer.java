@@ -19,9 +19,11 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.TargetSessionAttributes;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
@@ -64,11 +66,12 @@ public final class LiveServer {
 
     /** Changes nothing on the server. */
     public ServerAnswer ask() {
+        AtomicBoolean accepted = new AtomicBoolean();
         PostgresConnection session;
         try {
-            session = connect();
+            session = connect(() -> accepted.set(true));
         } catch (TidemarkException failure) {
-            return hasAnswered(failure) ? silent(failure) : new ServerAnswer.Unreachable(words(failure));
+            return isThere(failure, accepted) ? silent(failure) : new ServerAnswer.Unreachable(words(failure));
         }
         try {
             ServerAnswer.Position position =
@@ -90,13 +93,16 @@ public final class LiveServer {
                 : new ServerAnswer.Unreachable(words(failure));
     }
 
-    /** A failure that the network or a time limit has caused has their exception at its root. */
-    private static boolean hasAnswered(TidemarkException failure) {
+    /**
+     * Returns whether a server has refused the session, or has accepted the connection and then hangs. A proxy without a server closes the
+     * connection, so that the failure has an IOException at its root.
+     */
+    private static boolean isThere(TidemarkException failure, AtomicBoolean accepted) {
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return root instanceof PostgresFailed;
+        return root instanceof PostgresFailed || (accepted.get() && !(root instanceof IOException));
     }
 
     private static String words(TidemarkException failure) {
@@ -104,18 +110,18 @@ public final class LiveServer {
     }
 
     /** Of several hosts, only the primary has all WAL and can switch its segment. */
-    private PostgresConnection connect() {
+    private PostgresConnection connect(Runnable accepted) {
         ConnectionSettings given = settings.get();
         return answered(
                 given.hosts().size() == 1
-                        ? connection(given)
-                        : connection(given.withTargetSessionAttributes(TargetSessionAttributes.PRIMARY))
-                                .onErrorResume(PostgresFailed.class, noPrimary -> connection(given)));
+                        ? connection(given, accepted)
+                        : connection(given.withTargetSessionAttributes(TargetSessionAttributes.PRIMARY), accepted)
+                                .onErrorResume(PostgresFailed.class, noPrimary -> connection(given, accepted)));
     }
 
     /** The accident may have dropped the database that the connection names. */
-    private Mono<PostgresConnection> connection(ConnectionSettings known) {
-        return client.connect(known, SessionMode.SQL)
+    private Mono<PostgresConnection> connection(ConnectionSettings known, Runnable accepted) {
+        return client.connect(known, SessionMode.SQL, accepted)
                 .onErrorResume(
                         why -> why instanceof PostgresFailed failed
                                 && failed.sqlState().filter(NO_DATABASE::equals).isPresent(),
@@ -147,7 +153,7 @@ public final class LiveServer {
     /** Lets the server finish its segment, so that it is archived. Returns why that has failed; empty if it has not. */
     public Optional<String> switchSegment() {
         try {
-            PostgresConnection session = connect();
+            PostgresConnection session = connect(() -> {});
             try {
                 answered(session.query("SELECT pg_catalog.pg_switch_wal()"));
             } finally {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -16,6 +17,7 @@ import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.RowChange;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,6 +141,50 @@ final class TurningPointSearchTest {
                 .contains("no table of that name");
     }
 
+    @Test
+    void dropBeforeAnUpgrade_isFound_ifTheNewSystemHasNone() {
+        assertThat(findAfterAnUpgrade(later -> {}).system()).isEqualTo(MadeArchive.SYSTEM);
+    }
+
+    @Test
+    void dropBeforeAnUpgrade_isNotTaken_ifTheNewSystemHasOneAndADoubt() {
+        assertThatThrownBy(() -> findAfterAnUpgrade(later -> {
+                    later.dropTable(810, NOON.plusSeconds(10), 5, 16400, 16400);
+                    later.dropTable(811, NOON.plusSeconds(11), 5, 16999, 16999);
+                }))
+                .isInstanceOf(RefusedForSafety.class)
+                .hasMessageContaining("there may be a later one: transaction 811");
+    }
+
+    @Test
+    void dropBeforeAnUpgrade_isNotTaken_ifTheNewSystemMayHaveOne() {
+        assertThatThrownBy(() -> findAfterAnUpgrade(later -> later.dropTable(811, NOON, 5, 16999, 16999)))
+                .extracting(TurningPointSearchTest::wholeText)
+                .asString()
+                .contains("transaction 811", "--system-identifier " + MadeArchive.SYSTEM);
+    }
+
+    private TurningPoint findAfterAnUpgrade(Consumer<MadeWal> afterwards) {
+        wal.dropTable(710, NOON, 5, 16400, 16400);
+        archive.put(wal, TimelineId.FIRST);
+        MadeWal later = MadeWal.ofDefaults().ofSystem(MadeWal.SYSTEM + 1);
+        MadeNames laterNames = new MadeNames(later);
+        laterNames.database(800, 5, "crm");
+        laterNames.schema(801, 5, 2200, "public");
+        laterNames.relation(802, 5, 16400, 2200, "orders", 'r');
+        afterwards.accept(later);
+        SystemIdentifier upgraded = new SystemIdentifier(MadeWal.SYSTEM + 1);
+        archive.upgradeTo(upgraded);
+        archive.put(later, TimelineId.FIRST);
+        return TurningPointSearch.find(
+                archive.repository(),
+                List.of(upgraded, MadeArchive.SYSTEM),
+                new TurningPointSearch.Along(null, /* chosen= */ false, ServerAnswer.NOT_ASKED),
+                UndoneStatement.parse("drop table orders"),
+                Candidates.Choice.NOBODY,
+                archive.cpu());
+    }
+
     private TurningPoint find(String statement) {
         return find(UndoneStatement.parse(statement), Candidates.Choice.NOBODY);
     }
@@ -147,15 +193,19 @@ final class TurningPointSearchTest {
         if (archive.store().names().isEmpty()) {
             archive.put(wal, TimelineId.FIRST);
         }
-        return TurningPointSearch.of(
-                        "paris",
-                        archive.log(),
-                        await(archive.log().spans()),
-                        null,
-                        ServerAnswer.NOT_ASKED,
-                        archive.cpu())
-                .map(search -> search.find(statement, choice))
-                .orElseThrow();
+        try {
+            return TurningPointSearch.of(
+                            "paris",
+                            archive.log(),
+                            await(archive.log().spans()),
+                            null,
+                            ServerAnswer.NOT_ASKED,
+                            archive.cpu())
+                    .map(search -> search.find(statement, choice))
+                    .orElseThrow();
+        } catch (StatementAbsent absent) {
+            throw absent.refusal();
+        }
     }
 
     private static String wholeText(Throwable failure) {

@@ -84,12 +84,14 @@ public final class PostgresDialer {
     /**
      * Opens a connection. Nothing but TLS has been exchanged over it. It is closed again if the subscriber has cancelled
      * meanwhile.
+     *
+     * @param accepted runs when the other side has accepted the connection, which is before TLS
      */
-    public Mono<Wire> dial() {
+    public Mono<Wire> dial(Runnable accepted) {
         return Mono.create(sink -> {
             EventLoop loop = loops.next();
             long deadline = loop.ticker().nanoTime() + timeout.toNanos();
-            Promise<Channel> ready = open(loop, timeout);
+            Promise<Channel> ready = open(loop, timeout, accepted);
             MonoSink<Wire> cancellable = sink.onCancel(() -> {
                 if (!ready.cancel(false) && ready.isSuccess()) {
                     ChannelClosing.begin(ready.getNow());
@@ -108,7 +110,7 @@ public final class PostgresDialer {
         });
     }
 
-    private Promise<Channel> open(EventLoop loop, Duration within) {
+    private Promise<Channel> open(EventLoop loop, Duration within, Runnable accepted) {
         Promise<Channel> ready = loop.newPromise();
         ChannelFuture connected = bootstrap()
                 .group(loop)
@@ -125,7 +127,10 @@ public final class PostgresDialer {
         connected.addListener(done -> {
             if (!done.isSuccess()) {
                 ready.tryFailure(unreachable(done.cause()));
-            } else if (tls == null) {
+                return;
+            }
+            accepted.run();
+            if (tls == null) {
                 ready.trySuccess(connected.channel());
             }
         });
@@ -194,7 +199,7 @@ public final class PostgresDialer {
 
     /** The server answers a CancelRequest by closing the connection, whether there was something to cancel or not. */
     private void cancel(EventLoop loop, BackendKeyData key, Runnable then) {
-        Promise<Channel> ready = open(loop, CANCEL_TIME);
+        Promise<Channel> ready = open(loop, CANCEL_TIME, () -> {});
         ready.addListener(done -> {
             if (!done.isSuccess()) {
                 then.run();

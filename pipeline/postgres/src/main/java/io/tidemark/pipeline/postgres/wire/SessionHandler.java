@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +75,8 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
     static PostgresFailed tooSlow(String where, Duration time) {
         return new PostgresFailed(
                 "no session at " + where + " within " + time.toSeconds() + " s",
-                "check the server and the network; connect_timeout= gives more time");
+                "check the server and the network; connect_timeout= gives more time",
+                new TimeoutException());
     }
 
     private ChannelHandlerContext context() {

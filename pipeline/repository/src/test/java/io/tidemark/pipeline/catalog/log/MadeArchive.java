@@ -41,6 +41,12 @@ public final class MadeArchive implements AutoCloseable {
     private final SealingKeyset keys = SealingKeyset.create();
     private final KeysetDerivations derivations = keys.derive(CLUSTER);
     private final MemoryStore store = new MemoryStore();
+    private SystemIdentifier filled = SYSTEM;
+
+    /** From now on, WAL is stored for another system. */
+    public void upgradeTo(SystemIdentifier system) {
+        filled = system;
+    }
 
     public MemoryStore store() {
         return store;
@@ -113,7 +119,7 @@ public final class MadeArchive implements AutoCloseable {
                         .with("inspected", 0)),
                 new Compress(1, cpu));
         PutReceipt receipt =
-                objects().put(ObjectNames.segment(SYSTEM, segment), body).block(Duration.ofSeconds(30));
+                objects().put(ObjectNames.segment(filled, segment), body).block(Duration.ofSeconds(30));
         if (!(receipt instanceof PutReceipt.Stored)) {
             throw new IllegalStateException(segment + " was not stored: " + receipt);
         }
