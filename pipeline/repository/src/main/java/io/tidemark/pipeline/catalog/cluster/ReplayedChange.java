@@ -130,7 +130,7 @@ record ReplayedChange(Kind kind, long owner, long number) {
     /** The number of the page has eight bytes since PostgreSQL 17. */
     private static ReplayedChange newPage(Kind kind, ByteBuffer main) {
         long page = main.limit() >= Long.BYTES ? main.getLong(0) : oid(main, 0);
-        return kind.of(0, page / TransactionLogs.PAGES_IN_SEGMENT);
+        return kind.of(0, page / TransactionFiles.PAGES_IN_SEGMENT);
     }
 
     static long oid(ByteBuffer littleEndian, int at) {

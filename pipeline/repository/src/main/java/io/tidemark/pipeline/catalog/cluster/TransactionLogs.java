@@ -1,5 +1,12 @@
 package io.tidemark.pipeline.catalog.cluster;
 
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.COMMITTED;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.GROUP_BYTES;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.MEMBERS;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.OFFSETS;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.PAGES_IN_SEGMENT;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.XACT;
+
 import io.tidemark.pipeline.catalog.cluster.ReplayedChange.Kind;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -8,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.LongStream;
 
@@ -18,19 +24,10 @@ import java.util.stream.LongStream;
  * <p>Source: PostgreSQL 15 to 19, access/transam/clog.c, multixact.c and slru.c.
  */
 record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files) {
-    static final int PAGES_IN_SEGMENT = 32;
-
-    private static final String XACT = "pg_xact";
-    private static final String OFFSETS = "pg_multixact/offsets";
-    private static final String MEMBERS = "pg_multixact/members";
     static final Set<String> DIRECTORIES = Set.of(XACT, OFFSETS, MEMBERS);
 
     private static final long IDS = 1L << 32;
     private static final int FIRST_NORMAL_XID = 3;
-    private static final int COMMITTED = 1;
-
-    /** Since this version an offset has eight bytes, and the files of the members have longer names. */
-    private static final int WIDE_OFFSETS_SINCE = 19;
 
     List<MissingPart> missing(byte[] control) {
         String where = PgControl.PATH + " of backup " + backup.label();
@@ -39,8 +36,7 @@ record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files)
         // had been copied.
         boolean isLater =
                 !PgControl.parse(ByteBuffer.wrap(control), where).redo().equals(backup.redo());
-        int pageBytes = backup.cluster().blockSize();
-        long offsets = (long) PAGES_IN_SEGMENT * pageBytes / (isWide() ? Long.BYTES : Integer.BYTES);
+        long offsets = layout().segmentBytes() / layout().offsetBytes();
         List<MissingPart> missing = new ArrayList<>();
         absent(XACT, between(ids.oldestXid(), ids.nextXid(), xidsInSegment()), isLater)
                 .forEach(number -> missing.add(part(XACT, number, Kind.XACT_SEGMENT, Kind.XACT_TRUNCATION)));
@@ -63,8 +59,7 @@ record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files)
 
     /** The control file does not say where the members begin, unless none was ever removed. */
     private long[] members(PgControl.Counters ids) {
-        // Four members and their flags take 20 bytes.
-        long inSegment = PAGES_IN_SEGMENT * 4L * (backup.cluster().blockSize() / 20);
+        long inSegment = PAGES_IN_SEGMENT * 4L * (backup.cluster().blockSize() / GROUP_BYTES);
         if (ids.nextMember() > 0 && ids.nextMember() % inSegment == 0 && ids.oldestMulti() == ids.nextMulti()) {
             return new long[0];
         }
@@ -84,21 +79,17 @@ record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files)
     }
 
     private MissingPart part(String directory, long number, Kind creation, Kind truncation) {
-        return MissingPart.of(path(directory, number), creation.of(0, number), truncation.any());
+        return MissingPart.of(layout().path(directory, number), creation.of(0, number), truncation.any());
     }
 
-    private String path(String directory, long number) {
-        return String.format(
-                Locale.ROOT, directory.equals(MEMBERS) && isWide() ? "%s/%015X" : "%s/%04X", directory, number);
-    }
-
-    private boolean isWide() {
-        return backup.cluster().postgres() >= WIDE_OFFSETS_SINCE;
+    private TransactionFiles layout() {
+        return new TransactionFiles(
+                backup.cluster().blockSize(), backup.cluster().postgres());
     }
 
     /** Each transaction has two bits. */
     private long xidsInSegment() {
-        return PAGES_IN_SEGMENT * 4L * backup.cluster().blockSize();
+        return layout().segmentBytes() * 4;
     }
 
     /** Whether a transaction has committed. Without its bits it counts as committed, because VACUUM removes the rows of others before the bits. */
@@ -107,8 +98,8 @@ record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files)
         int at = (int) (xid % xidsInSegment() / 4);
         return xid < FIRST_NORMAL_XID
                 || !listing.segments(XACT).contains(segment)
-                || files.beginning(FilePath.of(path(XACT, segment)))
-                        .map(bits -> at >= bits.length || (bits[at] >> (int) (xid % 4 * 2) & 3) == COMMITTED)
+                || files.beginning(FilePath.of(layout().path(XACT, segment)))
+                        .map(bits -> at >= bits.length || TransactionFiles.status(bits[at], xid) == COMMITTED)
                         .orElse(true);
     }
 }

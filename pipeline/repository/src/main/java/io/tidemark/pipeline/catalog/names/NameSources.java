@@ -167,8 +167,8 @@ public final class NameSources {
     }
 
     /**
-     * The WAL names neither what was there before the first backup, nor what a new database has from its template. But an object that the
-     * WAL has not changed was the same as in the next backup.
+     * Takes names from the next backup, for the objects that the WAL has not changed until then. The WAL has no names for objects that are
+     * older than the first backup, or that a new database has copied from its template.
      *
      * @return the partitions and children that the WAL may not show
      */

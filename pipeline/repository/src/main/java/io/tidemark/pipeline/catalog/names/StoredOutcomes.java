@@ -1,38 +1,34 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.ABORTED;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.COMMITTED;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.GROUP_BYTES;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.MEMBERS;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.OFFSETS;
+import static io.tidemark.pipeline.catalog.cluster.TransactionFiles.XACT;
+
+import io.tidemark.pipeline.catalog.cluster.TransactionFiles;
 import io.tidemark.pipeline.wal.heap.HeapRow;
 import io.tidemark.pipeline.wal.heap.HeapRow.Counts;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /**
- * Judges versions of rows by their hints, and by the {@code pg_xact} and {@code pg_multixact} of their backup. Those have all that ended
- * before the backup began. What they lack counts as open.
+ * Judges versions of rows by their hint bits, and by the {@code pg_xact} and {@code pg_multixact} of their backup. These files have the outcome
+ * of each transaction that ended before the backup began. A transaction without an outcome there counts as open.
  *
  * <p>Source: PostgreSQL 15 to 19, access/heap/heapam_visibility.c, access/transam/clog.c and multixact.c.
  */
 final class StoredOutcomes {
-    private static final int PAGES_IN_SEGMENT = 32;
-    private static final int COMMITTED = 1;
-    private static final int ABORTED = 2;
-
     /** Members of a multixact with a lower status only lock the row. */
     private static final int FIRST_UPDATING_STATUS = 4;
 
-    /** Four members share a group: their four statuses, and then their four IDs. */
-    private static final int GROUP_BYTES = 20;
-
-    /** Since this version an offset has eight bytes, and the files of the members have longer names. */
-    private static final int WIDE_OFFSETS_SINCE = 19;
-
     private final Function<String, Mono<byte[]>> files;
-    private final int pageBytes;
-    private final boolean isWide;
+    private final TransactionFiles layout;
     private final Map<String, Mono<byte[]>> segments = new ConcurrentHashMap<>();
 
     /** A transaction, and whether its work counts. */
@@ -45,8 +41,7 @@ final class StoredOutcomes {
     /** @param files returns a file by its path; empty if the backup does not have it */
     StoredOutcomes(Function<String, Mono<byte[]>> files, int pageBytes, int postgresMajor) {
         this.files = files;
-        this.pageBytes = pageBytes;
-        this.isWide = postgresMajor >= WIDE_OFFSETS_SINCE;
+        this.layout = new TransactionFiles(pageBytes, postgresMajor);
     }
 
     /** Returns empty for a version that was rolled back, or whose removal is committed. */
@@ -75,8 +70,8 @@ final class StoredOutcomes {
             return Mono.just(new Judged(xid, hint));
         }
         // Each transaction has two bits.
-        return read("pg_xact/%04X", xid / 4, 1)
-                .map(bits -> switch (bits.get(0) >> (int) (xid % 4 * 2) & 3) {
+        return read(XACT, xid / 4, 1)
+                .map(bits -> switch (TransactionFiles.status(bits.get(0), xid)) {
                     case COMMITTED -> Counts.YES;
                     case ABORTED -> Counts.NO;
                     default -> Counts.IF_COMMITTED;
@@ -87,34 +82,33 @@ final class StoredOutcomes {
 
     /** A multixact that is more than a lock has exactly one member that updates or deletes. */
     private Mono<Long> updater(long multixact) {
-        int width = isWide ? Long.BYTES : Integer.BYTES;
-        return read("pg_multixact/offsets/%04X", multixact * width, width)
-                .map(offset -> isWide ? offset.getLong(0) : Integer.toUnsignedLong(offset.getInt(0)))
+        int width = layout.offsetBytes();
+        return read(OFFSETS, multixact * width, width)
+                .map(offset -> width == Long.BYTES ? offset.getLong(0) : Integer.toUnsignedLong(offset.getInt(0)))
                 .filter(offset -> offset != 0)
                 .flatMap(this::updaterFrom);
     }
 
     private Mono<Long> updaterFrom(long member) {
-        long groupsInPage = pageBytes / GROUP_BYTES;
+        long groupsInPage = layout.pageBytes() / GROUP_BYTES;
         long group = member / 4;
         int place = (int) (member % 4);
-        long at = group / groupsInPage * pageBytes + group % groupsInPage * GROUP_BYTES;
-        return read(isWide ? "pg_multixact/members/%015X" : "pg_multixact/members/%04X", at, GROUP_BYTES)
-                .flatMap(bytes -> {
-                    long xid = Integer.toUnsignedLong(bytes.getInt(4 + place * Integer.BYTES));
-                    if (xid == 0) {
-                        return Mono.empty();
-                    }
-                    return bytes.get(place) >= FIRST_UPDATING_STATUS ? Mono.just(xid) : updaterFrom(member + 1);
-                });
+        long at = group / groupsInPage * layout.pageBytes() + group % groupsInPage * GROUP_BYTES;
+        return read(MEMBERS, at, GROUP_BYTES).flatMap(bytes -> {
+            long xid = Integer.toUnsignedLong(bytes.getInt(4 + place * Integer.BYTES));
+            if (xid == 0) {
+                return Mono.empty();
+            }
+            return bytes.get(place) >= FIRST_UPDATING_STATUS ? Mono.just(xid) : updaterFrom(member + 1);
+        });
     }
 
     /** @param position in all segments of one directory, taken together */
-    private Mono<ByteBuffer> read(String pathFormat, long position, int length) {
-        long segmentBytes = (long) PAGES_IN_SEGMENT * pageBytes;
+    private Mono<ByteBuffer> read(String directory, long position, int length) {
+        long segmentBytes = layout.segmentBytes();
         int at = (int) (position % segmentBytes);
         return segments.computeIfAbsent(
-                        String.format(Locale.ROOT, pathFormat, position / segmentBytes),
+                        layout.path(directory, position / segmentBytes),
                         path -> files.apply(path).cache())
                 .filter(bytes -> at + length <= bytes.length)
                 .map(bytes -> ByteBuffer.wrap(bytes).slice(at, length).order(ByteOrder.LITTLE_ENDIAN));

@@ -82,7 +82,8 @@ public final class TableNames {
 
     /**
      * Returns the table whose rows a record changes. Null for a system catalog, for a TOAST table, and for the rows that a command such as
-     * ALTER TABLE only copies into a new file. A file serves one table whatever is rolled back, so this never blocks.
+     * ALTER TABLE only copies into a new file. A file belongs to the same table even after a rollback, so this method
+     * needs no outcome of a transaction, and never blocks.
      *
      * @param at where the record begins
      */

@@ -4,28 +4,32 @@ import io.tidemark.pipeline.wal.RowChange;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the transactions that changed the most rows in one way. Of equally large ones it keeps the newest. For one thread. */
+/** Keeps the transactions that changed the most rows of some kind. Of equally large ones it keeps the newest. For one thread. */
 public final class LargestChanges implements Consumer<CommittedRows> {
 
-    private final RowChange.Kind kind;
+    private final ToLongFunction<CommittedRows> rows;
     private final int most;
     private final PriorityQueue<CommittedRows> kept;
     private @Nullable CommittedRows last;
     private long count;
 
     public LargestChanges(RowChange.Kind kind, int most) {
-        this.kind = kind;
+        this(one -> one.of(kind), most);
+    }
+
+    LargestChanges(ToLongFunction<CommittedRows> rows, int most) {
+        this.rows = rows;
         this.most = most;
-        this.kept = new PriorityQueue<>(
-                Comparator.comparingLong((CommittedRows one) -> one.of(kind)).thenComparing(CommittedRows::lsn));
+        this.kept = new PriorityQueue<>(Comparator.comparingLong(rows).thenComparing(CommittedRows::lsn));
     }
 
     @Override
     public void accept(CommittedRows transaction) {
-        if (transaction.of(kind) > 0) {
+        if (rows.applyAsLong(transaction) > 0) {
             count++;
             last = transaction;
             kept.add(transaction);

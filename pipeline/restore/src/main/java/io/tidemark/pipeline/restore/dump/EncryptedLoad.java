@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.restore.scratch.EnforcedEncryption;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import java.util.List;
 import java.util.Locale;
 
@@ -55,14 +56,8 @@ record EncryptedLoad(List<String> settings, List<String> after) {
                 "SELECT oid::regclass::text FROM (" + plain + ") plain");
         return new EncryptedLoad(
                 List.of(EnforcedEncryption.SETTING + "=off"),
-                hasPlain ? List.of("DO " + quoted(String.format(Locale.ROOT, ENCRYPT, enforced, plain))) : List.of());
-    }
-
-    private static String quoted(String body) {
-        String quote = "$do$";
-        for (int i = 0; body.contains(quote); i++) {
-            quote = "$do" + i + "$";
-        }
-        return quote + body + quote;
+                hasPlain
+                        ? List.of("DO " + SqlText.dollarQuoted(String.format(Locale.ROOT, ENCRYPT, enforced, plain)))
+                        : List.of());
     }
 }

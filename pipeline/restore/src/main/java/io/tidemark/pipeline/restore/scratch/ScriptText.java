@@ -26,13 +26,9 @@ final class ScriptText {
         return SAFE_PATH + block("BEGIN PERFORM set_config('search_path', " + path + ", false); END");
     }
 
-    /** Returns a text in dollar quotes that do not occur in it. */
+    /** Returns a text in dollar quotes, which stand on lines of their own. */
     static String dollarQuoted(String text) {
-        String quote = "$$";
-        for (int i = 0; (text + "\n").contains(quote); i++) {
-            quote = "$q" + i + "$";
-        }
-        return quote + "\n" + text + "\n" + quote;
+        return SqlText.dollarQuoted("\n" + text + "\n");
     }
 
     /** Returns the statement that runs a block of PL/pgSQL. */

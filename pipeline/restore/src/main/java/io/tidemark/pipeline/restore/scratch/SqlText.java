@@ -24,4 +24,13 @@ public final class SqlText {
         }
         return escaped.append('\'').toString();
     }
+
+    /** Returns a text in dollar quotes that do not occur in it. The text must not end with a dollar sign. */
+    public static String dollarQuoted(String text) {
+        String quote = "$$";
+        for (int i = 0; text.contains(quote); i++) {
+            quote = "$q" + i + "$";
+        }
+        return quote + text + quote;
+    }
 }
