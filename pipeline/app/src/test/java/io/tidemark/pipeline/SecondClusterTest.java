@@ -8,6 +8,7 @@ import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.Severity;
 import io.tidemark.pipeline.failure.StoreFailed;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,17 @@ final class SecondClusterTest {
         assertThat(events.get(0).fields())
                 .extracting(Event.Field::value)
                 .containsExactly("tidemark backup", "it is away; `tidemark check --cluster prod` says more");
+    }
+
+    @Test
+    void newRepository_forOneCluster_namesTheOtherThatLacksIt() throws IOException {
+        addTheDefault();
+        cluster.set("repository.second.directory=" + Files.createDirectory(directory.resolve("second")));
+
+        assertThat(said("init --without-recovery-key"))
+                .contains("cluster first cannot archive", "repository \"second\"", "`tidemark init --cluster first`");
+        cluster.must("init", "--without-recovery-key", "--cluster", "first");
+        assertThat(said("init --without-recovery-key")).doesNotContain("cannot archive");
     }
 
     @Test

@@ -103,6 +103,8 @@ public final class InitCommand implements Verb {
                         .println("tidemark: repository \"" + repository.name() + "\": " + cloud.limits());
             }
         }
+        init.othersThatLackOne()
+                .forEach(text -> context.console().err().println(Printable.of("tidemark: warning: " + text)));
         return ExitCode.DONE;
     }
 

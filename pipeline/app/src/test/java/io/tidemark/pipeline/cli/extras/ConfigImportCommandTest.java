@@ -61,6 +61,31 @@ final class ConfigImportCommandTest {
     }
 
     @Test
+    void archiveCommandOfAlterSystem_isFoundUnasked_andWinsInAnyOrder() throws IOException {
+        Files.writeString(directory.resolve("postgresql.auto.conf"), "archive_command = 'wal-g wal-push %p'\n");
+        assertThat(List.of(
+                        bench.run("config", "import", "pgbackrest.conf", "postgresql.conf")
+                                .err(),
+                        bench.run("config", "import", "pgbackrest.conf", "postgresql.auto.conf", "postgresql.conf")
+                                .err()))
+                .allSatisfy(said -> assertThat(said).contains("archive_command = 'wal-g wal-push %p && "));
+    }
+
+    @Test
+    void archiveCommandOfAlterSystem_isFoundInTheDataDirectory_orItsAbsenceIsReported() throws IOException {
+        Path data = directory.resolve("data");
+        Files.writeString(directory.resolve("postgresql.conf"), "data_directory = '" + data + "'\n");
+        assertThat(bench.run("config", "import", "postgresql.conf").err())
+                .contains(data + "/postgresql.auto.conf", "SHOW archive_command");
+
+        Files.writeString(
+                Files.createDirectory(data).resolve("postgresql.auto.conf"), "archive_command = 'wal-g wal-push %p'\n");
+        assertThat(bench.run("config", "import", "postgresql.conf").err())
+                .contains("archive_command = 'wal-g wal-push %p && ")
+                .doesNotContain("SHOW archive_command");
+    }
+
+    @Test
     void newFile_isWrittenWhole_andNoOtherIsOverwritten() throws IOException {
         Ended ended = bench.run("config", "import", "pgbackrest.conf", "--out", "tidemark.yaml");
 

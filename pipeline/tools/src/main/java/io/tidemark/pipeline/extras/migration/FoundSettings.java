@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,9 +53,14 @@ final class FoundSettings {
             "unix_socket_directories",
             "wal_level");
 
+    private static final String AUTO_CONF = "postgresql.auto.conf";
+
     private final Map<Tool, List<ToolSetting>> settings = new EnumMap<>(Tool.class);
     private final Set<Path> known = new HashSet<>();
     private final Set<SettingPlace> inCommands = new HashSet<>();
+
+    /** The files of ALTER SYSTEM that belong to a named configuration, but cannot be read here. */
+    private final Set<Path> unread = new LinkedHashSet<>();
 
     private FoundSettings() {}
 
@@ -65,6 +71,7 @@ final class FoundSettings {
     static FoundSettings read(List<Path> files, Map<String, String> environment) {
         FoundSettings found = new FoundSettings();
         files.forEach(found::add);
+        found.addAlterSystem();
         List<ToolSetting> variables = new ArrayList<>();
         new TreeMap<>(environment)
                 .forEach((name, value) -> variables.add(new ToolSetting(SettingPlace.ENVIRONMENT, "", name, value)));
@@ -86,8 +93,32 @@ final class FoundSettings {
         List<ToolSetting> all = new ArrayList<>(settings.getOrDefault(tool, List.of()));
         if (tool == Tool.WAL_G || tool == Tool.PGBACKREST) {
             all.sort(Comparator.comparingInt(this::strength));
+        } else if (tool == Tool.POSTGRESQL) {
+            all.sort(Comparator.comparing(one -> one.section().endsWith(AUTO_CONF)));
         }
         return all;
+    }
+
+    /** Reads {@code postgresql.auto.conf} unasked, because its settings win over those of {@code postgresql.conf}. */
+    private void addAlterSystem() {
+        List<ToolSetting> server = of(Tool.POSTGRESQL);
+        if (server.isEmpty() || server.get(server.size() - 1).section().endsWith(AUTO_CONF)) {
+            return;
+        }
+        Optional<Path> elsewhere =
+                new SettingList(server).take("data_directory").map(one -> Path.of(one.value(), AUTO_CONF));
+        Path file = elsewhere.orElse(Path.of(server.get(0).section()).resolveSibling(AUTO_CONF));
+        if (Files.isReadable(file)) {
+            var unused = isKnown(file);
+        } else if (!Files.notExists(file)
+                || (elsewhere.isPresent()
+                        && server.stream().noneMatch(one -> one.name().equals("archive_command")))) {
+            unread.add(file);
+        }
+    }
+
+    Set<Path> unread() {
+        return unread;
     }
 
     private int strength(ToolSetting setting) {

@@ -49,7 +49,7 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
         target.history().write(target);
         target.unmentioned().report(target);
         keys(target);
-        return new MigrationResult(heading(draft) + draft.yaml(), remarks(target), commands(target), lines);
+        return new MigrationResult(heading(draft) + draft.yaml(), remarks(found, target), commands(target), lines);
     }
 
     private String nameOf(FoundSettings found) {
@@ -111,8 +111,15 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
                 : "# repository: { local: { directory: /backup/tidemark } }    # no repository was found: configure one here\n";
     }
 
-    private static List<Remark> remarks(TranslationTarget target) {
+    private static List<Remark> remarks(FoundSettings found, TranslationTarget target) {
         List<Remark> all = new ArrayList<>(target.remarks());
+        found.unread()
+                .forEach(
+                        file -> all.add(
+                                new Remark(
+                                        "",
+                                        file.toString(),
+                                        "cannot be read here, and its settings win: `psql -Atc 'SHOW archive_command'` shows the command in use")));
         for (String name : target.draft().names("cluster")) {
             String key = "cluster." + name + ".data-directory";
             if (!target.draft().has(key)) {

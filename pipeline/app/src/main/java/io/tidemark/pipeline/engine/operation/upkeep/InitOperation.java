@@ -17,6 +17,8 @@ import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.CheckOperation;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.KeysetSpares;
@@ -26,6 +28,7 @@ import io.tidemark.pipeline.maintenance.init.InitTarget;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.init.MountPoints;
 import io.tidemark.pipeline.tde.BackupSpares;
+import io.tidemark.sinks.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,6 +128,30 @@ public record InitOperation(Site site, ClusterSettings cluster) {
             }
         }
         return report;
+    }
+
+    /** Returns a warning for each other cluster that lacks one of the repositories. All clusters of a configuration share them. */
+    public List<String> othersThatLackOne() {
+        List<String> warnings = new ArrayList<>();
+        for (ClusterSettings other : site.configuration().clusters().values()) {
+            for (RepositorySettings repository :
+                    other.name().equals(cluster.name()) ? List.<RepositorySettings>of() : repositories()) {
+                String what = "repository \"" + repository.name() + "\"";
+                String init = site.hints(other.name())
+                        .in(ShownCommand.of("init", "--cluster", other.name()).toString());
+                try {
+                    if (!await(site.hasMarker(other, repository))) {
+                        warnings.add("cluster " + other.name()
+                                + (repository.required() ? " cannot archive" : " has no second copy") + " until " + init
+                                + " has made its " + what);
+                    }
+                } catch (StoreException | TidemarkException unknown) {
+                    warnings.add("it is not known whether cluster " + other.name() + " has its " + what + ": run "
+                            + init + " on its host");
+                }
+            }
+        }
+        return warnings;
     }
 
     /** Returns a warning for each rule by which a bucket deletes or archives objects, as far as this identity may read them. */
