@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,17 +48,30 @@ public record GapReport(
      * @param wanted the cluster's system identifier; null for the newest cluster that has WAL
      */
     public static Optional<GapReport> of(Repository repository, @Nullable SystemIdentifier wanted) {
+        return of(repository, wanted, GapReport::unusablePartial);
+    }
+
+    /** Does the same without a {@code .partial} file that is there, but cannot be used. */
+    public static Optional<GapReport> ofAbsent(Repository repository, SystemIdentifier wanted) {
+        return of(repository, wanted, (path, system) -> Optional.empty());
+    }
+
+    private static Optional<GapReport> of(
+            Repository repository,
+            @Nullable SystemIdentifier wanted,
+            BiFunction<ArchivedPath, Inventory, Optional<LogSpan>> atTheEnd) {
         return awaitOptional(ArchivedLog.of(repository, wanted)).map(log -> {
             Inventory first = new Inventory(repository, log.system());
             // If the first listing shows a gap, a second one decides: a listing that runs while segments are stored can
             // contain a newer segment but not the one before it.
             boolean whole = first.timelines().stream()
                     .allMatch(timeline -> timeline.gaps().isEmpty());
-            return of(log, whole ? first : new Inventory(repository, log.system()));
+            return of(log, whole ? first : new Inventory(repository, log.system()), atTheEnd);
         });
     }
 
-    private static GapReport of(ArchivedLog log, Inventory system) {
+    private static GapReport of(
+            ArchivedLog log, Inventory system, BiFunction<ArchivedPath, Inventory, Optional<LogSpan>> atTheEnd) {
         KnownDamage damage = system.damage();
         List<Timeline> timelines = system.timelines();
         List<LogSpan> lost = timelines.stream()
@@ -74,7 +88,7 @@ public record GapReport(
                                         system.expiredWal(),
                                         path.size())
                                         .stream(),
-                                unusablePartial(path, system).stream())
+                                atTheEnd.apply(path, system).stream())
                         .map(gap -> WalGap.of(gap, path, log, system, damage))
                         .toList())
                 .toList();

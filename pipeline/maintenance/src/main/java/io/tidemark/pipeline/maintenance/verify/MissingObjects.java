@@ -73,7 +73,7 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
      */
     List<Damage> wal(NeededWal needed, WalSegmentSize size, Set<String> verified) {
         List<LogSpan> expected = new ArrayList<>();
-        GapReport.of(repository, system.system())
+        GapReport.ofAbsent(repository, system.system())
                 .ifPresent(report -> report.gaps().stream()
                         .filter(gap -> gap.why() == WalGap.Why.LOST && gap.before() != null)
                         .forEach(gap -> expected.add(new LogSpan(gap.first(), gap.last()))));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.recovery;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -7,10 +9,12 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.segments.PartialSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -139,6 +143,19 @@ public final class ParallelTimelines {
                 .orElse(true);
     }
 
+    /**
+     * A standby archives the segment of its branch point as a {@code .partial} file, after its promotion and with older commits only. While the
+     * KMS is away, that file stays encrypted. A restore needs the key for it, and then looks at its commits.
+     */
+    private boolean isOfPromotionWithoutKey(ArchivedLog log, LogSpan span, WalSegmentName segment) {
+        return segment.equals(span.first())
+                && log.firstUnreadable(segment::equals, "", "")
+                        .filter(KeysFailed.class::isInstance)
+                        .isPresent()
+                && await(new PartialSegments(system.objects(), system.system(), timelines.size())
+                        .hasOnlyPartial(segment));
+    }
+
     private Optional<String> commitAfter(LogSpan span, Instant time) {
         ArchivedLog log = system.log(timelines.size());
         Map.Entry<WalSegmentName, Instant> last = Commits.last(log, span).orElse(Map.entry(span.first(), Instant.MIN));
@@ -148,7 +165,7 @@ public final class ParallelTimelines {
         // A later segment that is damaged or cannot be decrypted may hold commits.
         return log.unreadable().keySet().stream()
                 .filter(new LogSpan(last.getKey(), span.last())::contains)
-                .filter(segment -> isArchivedAfter(segment, time))
+                .filter(segment -> isArchivedAfter(segment, time) && !isOfPromotionWithoutKey(log, span, segment))
                 .findFirst()
                 .map(segment -> "WAL " + segment + " may hold later commits, and cannot be read");
     }
