@@ -326,7 +326,7 @@ public final class OnlineBackup {
 
         private OnlineFinalCheck check(Instant startTime, Instant stopTime) {
             return new OnlineFinalCheck(
-                    lastWal.into(OnlineFinalCheck.header(server, run.label(), node, reading, startTime, stopTime)),
+                    lastWal.into(OnlineFinalCheck.header(keys, run.label(), node, reading, startTime, stopTime)),
                     reading,
                     manifest,
                     keys.seen(),

@@ -65,12 +65,8 @@ public final class OnlineFinalCheck implements FinalCheck {
      * @throws IntegrityFailed if two of them disagree
      */
     public static Header header(
-            OnlineServer server,
-            BackupLabel label,
-            Node node,
-            OnlineReading reading,
-            Instant startTime,
-            Instant stopTime) {
+            OnlineKeys keys, BackupLabel label, Node node, OnlineReading reading, Instant startTime, Instant stopTime) {
+        OnlineServer server = keys.server();
         PgControl control = reading.headerFiles().control();
         server.shape().require(control);
         SystemIdentifier system = new SystemIdentifier(control.systemIdentifier());
@@ -95,7 +91,7 @@ public final class OnlineFinalCheck implements FinalCheck {
                 backupLabel,
                 reading.headerFiles().tablespaceMap(),
                 server.directoryMode(),
-                server.libraries(),
+                keys.libraries(),
                 null);
     }
 

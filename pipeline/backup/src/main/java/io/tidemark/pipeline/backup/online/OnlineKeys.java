@@ -81,9 +81,22 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
             return Mono.empty();
         }
         return read(seen.look()).then(Mono.defer(() -> {
-            parts.reportClosedKeys(seen);
+            if (!mayBeLeftOver()) {
+                parts.reportClosedKeys(seen);
+            }
             return unreadable != null && server.encryptsWal() ? Mono.error(unreadable) : Mono.empty();
         }));
+    }
+
+    /** An uninstalled pg_tde leaves its key files behind. */
+    private boolean mayBeLeftOver() {
+        return server.lacksTde() && !seen.isEmpty() && !seen.files().encryptsWal();
+    }
+
+    /** Returns the libraries for the manifest. Beside key files, an empty list is recorded too, because it tells a restore that they are left over. */
+    @Nullable
+    String libraries() {
+        return server.libraries() == null && mayBeLeftOver() ? "" : server.libraries();
     }
 
     private boolean isSpared() {
@@ -193,7 +206,7 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
     private void tellStillClosed() {
         seen.closed()
                 .forEach((file, why) -> parts.events()
-                        .report(Event.of(BackupEvent.KEYS_STILL_CLOSED)
+                        .report(Event.of(mayBeLeftOver() ? BackupEvent.KEYS_LEFT_OVER : BackupEvent.KEYS_STILL_CLOSED)
                                 .with("file", file)
                                 .with("why", SystemWords.of(why))));
     }

@@ -157,6 +157,11 @@ public record OnlineServer(
         return setting("pg_tde.wal_encrypt").isPresent() || loads("pg_tde") || hasFork();
     }
 
+    /** Whether the role can see that the server has not loaded pg_tde. */
+    boolean lacksTde() {
+        return settings.containsKey("shared_preload_libraries") && !hasTde();
+    }
+
     boolean hasFork() {
         return loads(OpenPgTde.NAME);
     }

@@ -36,6 +36,10 @@ public final class BackupEvent {
             "TM-BAC-010",
             Severity.ERROR,
             "keys of pg_tde could not be decrypted during the whole backup: a restore needs their principal key");
+    public static final EventKind KEYS_LEFT_OVER = new EventKind(
+            "TM-BAC-023",
+            Severity.WARN,
+            "the server runs without pg_tde, and the key files that it has left cannot be decrypted");
     public static final EventKind GOES_ON = new EventKind(
             "TM-BAC-011",
             Severity.INFO,

@@ -89,24 +89,43 @@ record TdeFindings(
                 report,
                 () -> awaitOptional(new TdeDirectory(dataDirectory, files).read(Scope.WAL))
                         .filter(TdeFiles::hasKeys)
-                        .ifPresent(found -> {
-                            orFailed(report, () -> keys(report, found.inUse()));
-                            missing(dataDirectory, found.inUse()).ifPresent(report::add);
-                            new KeyAdvice(NAME, dataDirectory, found)
-                                    .findings(cluster.check().maxKeyAge(), clock.instant())
-                                    .forEach(report::add);
-                            inMemory(dataDirectory).forEach(report::add);
-                            RewoundNode.finding(NAME, dataDirectory).ifPresent(report::add);
-                            // The probe of the server knows pg_tde's version, and gives this advice by that.
-                            if (server == null || !server.loads(NAME)) {
-                                report.add(RewindAdvice.unsafe(NAME));
-                            }
-                        }));
+                        .ifPresent(found -> withKeys(report, dataDirectory, found, server)));
         if (Files.isDirectory(dataDirectory.resolve(OpenPgTde.NAME))
                 && (server == null || !server.loads(OpenPgTde.NAME))) {
             report.warn(OpenPgTde.FOUND, OpenPgTde.HINT);
         }
         leftovers().forEach(report::add);
+    }
+
+    private void withKeys(ProbeReport report, Path dataDirectory, TdeFiles found, @Nullable ServerState server) {
+        UnloadedTde.Uninstalled uninstalled = UnloadedTde.uninstalled(dataDirectory, found, server);
+        if (uninstalled == UnloadedTde.Uninstalled.YES) {
+            report.warn(
+                    "pg_tde was uninstalled, and has left its key files behind. The server needs no principal key, but backups and the service still ask for them",
+                    UnloadedTde.moveAway(dataDirectory)
+                            + ". Keep the principal keys while `tidemark keys audit` lists older backups that need them");
+            return;
+        }
+        List<Finding> ofKeys = new ArrayList<>();
+        ProbeReport keys = new ProbeReport(NAME, ofKeys::add);
+        orFailed(keys, () -> keys(keys, found.inUse()));
+        ofKeys.forEach(report::add);
+        if (uninstalled == UnloadedTde.Uninstalled.PERHAPS
+                && ofKeys.stream().anyMatch(one -> one.concern() == Concern.KEY_UNAVAILABLE)) {
+            report.warn(
+                    "nothing here is encrypted, and the server has not said whether it loads pg_tde",
+                    "if pg_tde was uninstalled, no key is needed: " + UnloadedTde.moveAway(dataDirectory));
+        }
+        missing(dataDirectory, found.inUse()).ifPresent(report::add);
+        new KeyAdvice(NAME, dataDirectory, found)
+                .findings(cluster.check().maxKeyAge(), clock.instant())
+                .forEach(report::add);
+        inMemory(dataDirectory).forEach(report::add);
+        RewoundNode.finding(NAME, dataDirectory).ifPresent(report::add);
+        // The probe of the server knows pg_tde's version, and gives this advice by that.
+        if (server == null || !server.loads(NAME)) {
+            report.add(RewindAdvice.unsafe(NAME));
+        }
     }
 
     private static void orFailed(ProbeReport report, Runnable steps) {

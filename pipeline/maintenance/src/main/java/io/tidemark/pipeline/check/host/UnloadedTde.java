@@ -2,7 +2,12 @@ package io.tidemark.pipeline.check.host;
 
 import static io.tidemark.crypto.postgres.RelFileLocator.DEFAULT_TABLESPACE;
 
+import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
+import io.tidemark.crypto.tde.keys.WalKeyFile;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.event.Plural;
@@ -10,6 +15,7 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -23,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds encrypted relations under a server that runs without pg_tde. Such a server takes encrypted pages for plain ones. It
@@ -53,6 +60,64 @@ final class UnloadedTde {
                                 + " first: it reads garbage from them, and everything that it writes there is lost",
                         "stop the server, add pg_tde to " + LIBRARIES + ", "
                                 + ShownCommand.of("tde", "checksums", dataDirectory) + ", then start it"));
+    }
+
+    /** What can be said about key files that may be left over from an uninstalled pg_tde. */
+    enum Uninstalled {
+        NO,
+        /** Nothing is encrypted, but the server has not said which libraries it loads. */
+        PERHAPS,
+        YES
+    }
+
+    /** @param server null if it was not reached */
+    static Uninstalled uninstalled(Path dataDirectory, TdeFiles found, @Nullable ServerState server) {
+        Optional<String> libraries = server == null ? Optional.empty() : server.setting(LIBRARIES);
+        try {
+            return libraries.filter(names -> names.contains("pg_tde")).isPresent() || isNeeded(dataDirectory, found)
+                    ? Uninstalled.NO
+                    : libraries.isPresent() ? Uninstalled.YES : Uninstalled.PERHAPS;
+        } catch (TidemarkException damaged) {
+            // The other checks report the damage.
+            return Uninstalled.NO;
+        }
+    }
+
+    private static boolean isNeeded(Path dataDirectory, TdeFiles found) {
+        return !found.unreadable().isEmpty()
+                || found.encryptsWal()
+                || hasEncryptedWalToArchive(dataDirectory.resolve("pg_wal"), found)
+                || !encrypted(dataDirectory).isEmpty();
+    }
+
+    /** Returns the command that puts the key files out of sight. Backups then keep them as ordinary files. */
+    static String moveAway(Path dataDirectory) {
+        return "mv " + ShellWord.of(dataDirectory.resolve(TdeFiles.DIRECTORY)) + " "
+                + ShellWord.of(dataDirectory.resolve(TdeFiles.DIRECTORY + ".removed"));
+    }
+
+    private static boolean hasEncryptedWalToArchive(Path wal, TdeFiles found) {
+        WalKeyFile keys = found.walKeys().orElse(null);
+        if (keys == null) {
+            return false;
+        }
+        try (DirectoryStream<Path> waiting = Files.newDirectoryStream(wal.resolve("archive_status"), "*.ready")) {
+            for (Path ready : waiting) {
+                String file = String.valueOf(ready.getFileName()).replace(".ready", "");
+                String name = file.replace(".partial", "");
+                if (WalSegmentName.isName(name)) {
+                    WalSegmentName segment = WalSegmentName.parse(name);
+                    WalSegmentSize size = new WalSegmentSize(Math.toIntExact(Files.size(wal.resolve(file))));
+                    if (WalRangeTable.locked(keys)
+                            .hasEncrypted(new WalLocation(segment.timeline(), segment.start(size)), size.bytes())) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        } catch (IOException | IllegalArgumentException doubt) {
+            return true;
+        }
     }
 
     /**

@@ -50,7 +50,7 @@ public sealed interface ManifestLine {
      * @param backupLabel content of PostgreSQL's file backup_label, which a restore writes; null for a stopped directory
      * @param tablespaceMap content of PostgreSQL's file tablespace_map; null if the server gave none
      * @param directoryMode permissions of the data directory
-     * @param libraries the setting {@code shared_preload_libraries}; null if it was empty or no server was running
+     * @param libraries the setting {@code shared_preload_libraries}; null if no server was running, or if it was empty and pg_tde had left no key files
      * @param lastRecord where the record begins that ends at {@code stop}, if a standby's backup has its last segment as a file; otherwise
      *     null
      */

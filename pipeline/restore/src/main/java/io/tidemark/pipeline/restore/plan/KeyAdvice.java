@@ -24,7 +24,13 @@ record KeyAdvice(RestoreRequest request, Set<String> providers, Clock clock) {
     String about(LackingKeys lacking, ManifestSurvey survey) {
         Destination destination = request.destination();
         boolean isBootstrap = destination.standby() == null && PatroniSigns.isNode(destination, survey);
-        return (isBootstrap && !lacking.atStandIns()
+        boolean mayBeUninstalled = survey.encrypted().isKnown()
+                && survey.encrypted().isEmpty()
+                && survey.header().libraries() == null;
+        return (mayBeUninstalled
+                        ? "The backup has no encrypted relation. If pg_tde was uninstalled before it, no key is needed: add --allow-missing-keys. "
+                        : "")
+                + (isBootstrap && !lacking.atStandIns()
                         ? "If the key is lost and Patroni runs this, add principal-key and create-principal-key to bootstrap.tidemark"
                                 + " in patroni.yml (docs/platforms/patroni-with-a-kms.md). Otherwise: "
                         : "")

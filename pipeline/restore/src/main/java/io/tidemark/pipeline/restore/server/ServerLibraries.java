@@ -73,6 +73,13 @@ public record ServerLibraries(List<ServerSetting> settings, List<String> notes) 
         return new ServerLibraries(settings, notes);
     }
 
+    /** Returns whether the origin has said that it ran without pg_tde, and the configuration in the backup does not load it either. */
+    public static boolean certainlyLackPgTde(Header backup, List<String> files) {
+        return backup.libraries() != null
+                && !hasPgTde(backup.libraries())
+                && !hasPgTde(AutoConf.line(SETTING, files).map(AutoConf::value).orElse(null));
+    }
+
     private static boolean hasPgTde(@Nullable String libraries) {
         return libraries != null && libraries.toLowerCase(Locale.ROOT).contains(PG_TDE);
     }

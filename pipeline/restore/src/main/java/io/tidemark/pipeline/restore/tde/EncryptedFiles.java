@@ -101,6 +101,11 @@ public final class EncryptedFiles {
         return !captures.isEmpty();
     }
 
+    /** Returns whether no relation and no segment in the backup was encrypted. */
+    public boolean isEmpty() {
+        return opened.isEmpty() && asFound.isEmpty() && walAsFound == 0;
+    }
+
     /** Newest first. */
     List<Capture> captures() {
         return Collections.unmodifiableList(captures);
