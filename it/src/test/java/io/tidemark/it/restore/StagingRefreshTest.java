@@ -68,6 +68,7 @@ final class StagingRefreshTest {
 
         refresh(101, production.last());
         refresh(102, production.commit(60), "--time", production.commit(60).time());
+        swapNames();
         failOver(origin);
         refresh(103, production.last());
 
@@ -162,6 +163,21 @@ final class StagingRefreshTest {
         assertThat(elsewhere.exit()).as(elsewhere.said()).isEqualTo(8);
         assertThat(elsewhere.said()).contains("may not be staging");
         assertThat(origin.dataDirectory().resolve("global/pg_control")).exists();
+    }
+
+    /** Production is stopped, and its archive_command names its cluster, as that of setup does. */
+    private void swapNames() throws IOException {
+        Path settings = cluster.directory().resolve("data/postgresql.auto.conf");
+        String before = Files.readString(settings);
+        Files.writeString(settings, before + "archive_command = 'tidemark archive-push --cluster prod %p'\n");
+        List<String> words = new ArrayList<>(List.of("--cluster=staging", "--become=prod"));
+        if (ENCRYPTED) {
+            words.addAll(List.of("--principal-key=kms:swapped", "--create-principal-key"));
+        }
+        Programs.Outcome swapped = both.run("restore", words.toArray(String[]::new));
+        assertThat(swapped.exit()).as(swapped.said()).isEqualTo(8);
+        assertThat(swapped.said()).contains("no refresh has made");
+        Files.writeString(settings, before);
     }
 
     /** Production takes timeline 2, which a copy would have taken. */

@@ -284,6 +284,12 @@ public final class Site {
                 standIns.providers());
     }
 
+    /** Returns the settings of one of pg_tde's providers, whose paths must be absolute. */
+    public KeyProviderSettings tdeSettings(ProviderFile.Provider provider) {
+        return new TdeProviders(TdeProviders.StandIns.of(Map.of()), keys(), keyServers(), null, files())
+                .settings(provider);
+    }
+
     /** Does the same with the cluster's own settings. With {@code tde.state: off}, no principal key is asked for. */
     public PrincipalKeys principalKeys(ClusterSettings cluster, @Nullable Path dataDirectory) {
         if (cluster.tde().state() == TdeSettings.State.OFF) {

@@ -50,6 +50,7 @@ public final class ConfiguredKeys {
     private final Map<String, String> environment;
     private final SecureRandom random;
     private final Scheduler files;
+    private final KeyServers servers;
     private final Map<String, KeySource> sources = new LinkedHashMap<>();
     private final AtomicBoolean prepared = new AtomicBoolean();
 
@@ -67,6 +68,7 @@ public final class ConfiguredKeys {
         this.environment = Map.copyOf(environment);
         this.random = random;
         this.files = files;
+        this.servers = servers;
         settings.providers().values().forEach(provider -> sources.put(provider.name(), source(provider, servers)));
     }
 
@@ -210,9 +212,20 @@ public final class ConfiguredKeys {
         });
     }
 
-    /** Stores a principal key of pg_tde at a provider in {@code keys.provider}, as {@link PrincipalKeyStore#store} says. */
-    public void storePrincipalKey(String provider, String name, SecretBytes key) {
-        source(provider).store().store(name, key);
+    /** Returns a provider by its settings, which may be those of pg_tde's own record. */
+    public KeyProvider provider(KeyProviderSettings provider) {
+        return sourceOf(provider).provider();
+    }
+
+    /** Stores a principal key of pg_tde, as {@link PrincipalKeyStore#store} says. */
+    public void storePrincipalKey(KeyProviderSettings provider, String name, SecretBytes key) {
+        sourceOf(provider).store().store(name, key);
+    }
+
+    private KeySource sourceOf(KeyProviderSettings provider) {
+        return provider.equals(settings.providers().get(provider.name()))
+                ? source(provider.name())
+                : source(provider, servers);
     }
 
     /**

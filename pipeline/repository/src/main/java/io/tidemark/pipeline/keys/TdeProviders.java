@@ -75,11 +75,17 @@ public final class TdeProviders {
             return new FileKeyProvider(
                     provider.name(), instead == null ? path(provider, options.path()) : instead, files, dataDirectory);
         }
-        return servers.ofPgTde(
-                provider.options() instanceof VaultOptions vault
-                        ? vault(provider, vault)
-                        : kmip(provider, (KmipOptions) provider.options()),
-                keys.cache());
+        return servers.ofPgTde(settings(provider), keys.cache());
+    }
+
+    /** Returns pg_tde's own record of a provider as settings of ours. */
+    public KeyProviderSettings settings(ProviderFile.Provider provider) {
+        if (provider.options() instanceof FileOptions options) {
+            return new KeyProviderSettings.FromFile(provider.name(), path(provider, options.path()));
+        }
+        return provider.options() instanceof VaultOptions vault
+                ? vault(provider, vault)
+                : kmip(provider, (KmipOptions) provider.options());
     }
 
     KeyProviderSettings.InVault vault(ProviderFile.Provider provider, VaultOptions options) {

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.DigestStage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files in one server's {@code pg_tde/} directory at one moment. Immutable. The keys in them are encrypted, but the options
@@ -353,6 +355,14 @@ public final class TdeFiles {
                 .map(Map.Entry::getValue)
                 .filter(path -> !path.isEmpty())
                 .toList();
+    }
+
+    /** Returns whether a copy finds the same keys there, also without the origin's data directory. */
+    public static boolean canServeACopy(ProviderFile.Provider provider, @Nullable Path dataDirectory) {
+        return filesOf(provider).stream()
+                .map(Path::of)
+                .allMatch(file -> file.isAbsolute()
+                        && (dataDirectory == null || !file.normalize().startsWith(dataDirectory)));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.check;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -22,6 +24,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
@@ -77,17 +80,35 @@ abstract class ConfigChange implements Verb {
         new SettingsChange(context.site(), old, now).requireProtectionGoesOn();
         for (String cluster : now.clusters().keySet()) {
             if (!before.clusters().isEmpty() && !before.clusters().containsKey(cluster)) {
+                String origin = requireNonNullElse(
+                        before.defaultCluster(), before.clusters().firstKey());
+                String directory = Objects.toString(now.cluster(cluster).dataDirectory(), "DIR");
                 throw new UsageError(
                         "the configuration has no cluster " + cluster + ", only "
                                 + String.join(", ", before.clusters().keySet()),
-                        "correct the name, or add the cluster with " + ShownCommand.of("setup", "--cluster", cluster));
+                        "correct the name, or add the cluster with " + ShownCommand.of("setup", "--cluster", cluster)
+                                + " if its server runs. If it is to be a copy, such as staging: "
+                                + ShownCommand.of(
+                                        "setup",
+                                        "--cluster",
+                                        cluster,
+                                        "--copy-of",
+                                        origin,
+                                        "--data-directory",
+                                        directory,
+                                        "--port",
+                                        5433));
             }
         }
         now.repositories().values().stream()
                 .filter(one -> one.required() && !before.repositories().containsKey(one.name()))
                 .forEach(one -> context.console()
-                        .remark("WAL waits in pg_wal until `tidemark init` has made repository \"" + one.name()
-                                + "\""));
+                        .remark("WAL waits in pg_wal until `tidemark init` has made repository \"" + one.name() + "\""
+                                + (now.clusters().size() > 1
+                                        ? ". Run it with --cluster for each of "
+                                                + String.join(
+                                                        ", ", now.clusters().keySet())
+                                        : "")));
     }
 
     /** A change may mend a file that is not valid. */

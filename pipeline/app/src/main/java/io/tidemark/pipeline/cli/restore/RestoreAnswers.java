@@ -31,6 +31,7 @@ record RestoreAnswers(CommandContext context, RestoreCommand options) implements
                 }
                 yield options.despiteNotice || isConfirmed(text + ". Restore the old data all the same?");
             }
+            case NOT_A_COPY -> options.yes || isConfirmed(text + ". Replace it all the same?");
             case OLD_HOST ->
                 options.yes
                         || await(Confirmation.at(context)

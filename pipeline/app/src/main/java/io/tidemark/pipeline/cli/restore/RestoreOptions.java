@@ -5,6 +5,7 @@ import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.engine.operation.restore.OldHost;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.request.ConfigChoice;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -181,9 +182,8 @@ final class RestoreOptions {
                 debian());
     }
 
-    /** Debian's own commands use the same variable to find the configuration of clusters. */
     static Path debian() {
-        return Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql"));
+        return DebianClusters.ofThisHost().root();
     }
 
     /**

@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
             "sudo -u postgres tidemark setup --repository /backup/tidemark",
             "sudo -u postgres tidemark setup --repository s3://pg-backups/prod --region eu-west-3",
             "sudo -u postgres tidemark setup --cluster sales    adds a second server",
+            "tidemark setup --cluster staging --copy-of main --data-directory /srv/staging --port 5433",
             "sudo -u postgres tidemark setup --new-system       after pg_upgrade",
             "sudo -u postgres tidemark setup --adopt            after restore --take-over"
         })
@@ -79,7 +80,7 @@ public final class SetupCommand implements Verb {
     @Option(
             names = "--data-directory",
             paramLabel = "DIR",
-            description = "Which server to use, if several run on this host.")
+            description = "Which server to use, if several run on this host. With --copy-of: where the copy goes.")
     @Nullable
     Path dataDirectory;
 
@@ -105,6 +106,9 @@ public final class SetupCommand implements Verb {
     @Mixin
     AdoptOptions adoption = new AdoptOptions();
 
+    @Mixin
+    CopySetup copy = new CopySetup();
+
     @Option(names = "--yes", description = "Carry out the plan without asking.")
     boolean yes;
 
@@ -120,6 +124,25 @@ public final class SetupCommand implements Verb {
     public ExitCode run(CommandContext context) {
         Path file = ConfigurationReader.file(context.options().config(), System.getenv(), context.workingDirectory());
         adoption.requireFitting();
+        if (copy.isAsked()) {
+            if (adoption.adopt
+                    || newSystem
+                    || summaries
+                    || repository != null
+                    || endpoint != null
+                    || region != null
+                    || recoveryKey != null) {
+                throw new UsageError(
+                        "--copy-of adds a cluster to the repositories and keys that are configured",
+                        "give only --cluster, --data-directory, and --port or --connection");
+            }
+            if (Files.notExists(file)) {
+                throw new UsageError(
+                        "--copy-of is for a host that is set up, and " + file + " does not exist",
+                        "name its file with --config");
+            }
+            return copy.run(context, namedDirectory(context), connection, () -> mayGoOn(context));
+        }
         if (adoption.adopt) {
             return adopt(context, file);
         }

@@ -233,11 +233,16 @@ final class SetupSteps {
     void printChange(ChangedConfiguration changed, String meaning) {
         printPlaces();
         line("plan", meaning);
+        printChanges(context, changed);
+        printSettings();
+    }
+
+    static void printChanges(CommandContext context, ChangedConfiguration changed) {
         line(
+                context,
                 "configuration",
                 context.effective().file().name() + (changed.changes().isEmpty() ? " stays as it is" : " gets:"));
-        changed.changes().forEach((key, value) -> line("", key + ": " + value));
-        printSettings();
+        changed.changes().forEach((key, value) -> line(context, "", key + ": " + value));
     }
 
     void printPlaces() {

@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.tde.keys.InternalKey;
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings.FromFile;
 import io.tidemark.pipeline.config.KeyProviderSettings.InKmip;
@@ -43,11 +45,15 @@ final class PrincipalKeyCreation {
     /** The keys of which their provider has said that it does not have them. */
     private final Set<Named> absent = ConcurrentHashMap.newKeySet();
 
+    /** The providers in {@code keys.provider}, and those of the origin's pg_tde that the user has named. */
+    private final Map<String, KeyProviderSettings> settings;
+
     private volatile boolean planning = true;
 
     /** @param wanted the keys to create unless they exist; empty if the user has not asked for that */
     PrincipalKeyCreation(Site site, List<Named> wanted) {
         this.site = site;
+        this.settings = new ConcurrentHashMap<>(site.configuration().keys().providers());
         this.wanted = wanted.stream().distinct().toList();
     }
 
@@ -56,9 +62,15 @@ final class PrincipalKeyCreation {
         return wanted.stream().map(Named::provider).collect(Collectors.toSet());
     }
 
-    /** Returns a provider of {@code keys.provider} as the restore sees it. */
+    /** Returns one of the origin's own providers as the restore sees it. From now on, its name stands for it. */
+    KeyProvider ofOrigin(ProviderFile.Provider provider) {
+        settings.put(provider.name(), site.tdeSettings(provider));
+        return provider(provider.name());
+    }
+
+    /** Returns a provider as the restore sees it. */
     KeyProvider provider(String name) {
-        KeyProvider real = site.keys().provider(name);
+        KeyProvider real = site.keys().provider(requireNonNull(settings.get(name), name));
         return new KeyProvider() {
             @Override
             public String name() {
@@ -151,6 +163,7 @@ final class PrincipalKeyCreation {
 
     /** Returns the plan with a note about each key. Fails if it can be seen already that a key cannot be stored. */
     RestorePlan announcedIn(RestorePlan plan) {
+        requireOutside(plan.directory());
         plan.places().outside().forEach(place -> requireOutside(place.directory()));
         List<String> notes = new ArrayList<>();
         for (Named key : wanted) {
@@ -192,7 +205,7 @@ final class PrincipalKeyCreation {
         for (Named key : wanted) {
             try (SecretBytes made = newKey(plan.serverCipher(site.cpu()))) {
                 // This is also done for a key that exists, because an interrupted run may not have made it durable.
-                site.keys().storePrincipalKey(key.provider(), key.key(), made);
+                site.keys().storePrincipalKey(requireNonNull(settings.get(key.provider())), key.key(), made);
                 try (FetchedKey stored = await(provider(key.provider()).fetch(KeyReference.named(key.key())))) {
                     if (stored.bytes().matches(made)) {
                         remarks.add("principal key \"" + key.key() + "\" was created " + place(key) + ", check value "
@@ -205,20 +218,16 @@ final class PrincipalKeyCreation {
     }
 
     private Optional<Path> ring(Named key) {
-        return settings().get(key.provider()) instanceof FromFile file ? Optional.of(file.file()) : Optional.empty();
+        return settings.get(key.provider()) instanceof FromFile file ? Optional.of(file.file()) : Optional.empty();
     }
 
     private String place(Named key) {
-        KeyProviderSettings provider = settings().get(key.provider());
+        KeyProviderSettings provider = settings.get(key.provider());
         if (provider instanceof InKmip kmip) {
             return "at the KMIP server " + kmip.hosts().get(0);
         }
         return provider instanceof InVault vault
                 ? "in Vault at " + vault.address() + ", mount " + vault.mount()
                 : "in the key ring " + ring(key).orElseThrow();
-    }
-
-    private Map<String, KeyProviderSettings> settings() {
-        return site.configuration().keys().providers();
     }
 }

@@ -262,6 +262,7 @@ public final class RestoreOperation implements AutoCloseable {
                 site.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
                 site.configuration().keys().providers(),
                 creation::provider,
+                creation::ofOrigin,
                 site.random(),
                 site.files(),
                 creation.providers(),

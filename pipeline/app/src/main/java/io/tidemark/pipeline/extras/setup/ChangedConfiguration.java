@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.extras.setup;
 
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationEdit;
@@ -61,6 +62,28 @@ public final class ChangedConfiguration {
                     before.configuration().clusters().firstKey());
         }
         return changed;
+    }
+
+    /** Adds a cluster that has no server yet. Changes nothing if the configuration has it already, with this directory and connection. */
+    public static ChangedConfiguration addingCopy(
+            EffectiveConfiguration before, String name, LocalServer server, List<String> set) {
+        ClusterSettings known = before.configuration().clusters().get(name);
+        if (known == null) {
+            LocalServer.clusterOf(server.dataDirectory(), before.configuration())
+                    .ifPresent(other -> {
+                        throw new RefusedForSafety(
+                                "'" + server.dataDirectory() + "' is the data directory of cluster " + other,
+                                "give " + name + " a directory of its own");
+                    });
+            return adding(before, name, server, set);
+        }
+        if (!server.dataDirectory().equals(known.dataDirectory())
+                || !server.connection().equals(known.connection())) {
+            throw new RefusedForSafety(
+                    "the configuration has a cluster " + name + " already, with another data directory or connection",
+                    "choose another name, or change it with `tidemark config set`");
+        }
+        return new ChangedConfiguration(before, name, set);
     }
 
     /** Takes only the cipher suites from the values of {@code --set}. */

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,11 @@ import java.util.stream.Stream;
  */
 public record DebianClusters(Path root) {
     static final int USUAL_PORT = 5432;
+
+    /** Debian's own commands use the same variable to find the configuration of clusters. */
+    public static DebianClusters ofThisHost() {
+        return new DebianClusters(Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql")));
+    }
 
     /** Returns the directory of the cluster with this data directory. */
     public Optional<Path> of(Path data) {
@@ -37,16 +43,26 @@ public record DebianClusters(Path root) {
 
     /** Returns the ports of all clusters, also of those that are stopped. */
     Set<Integer> ports() {
-        Set<Integer> ports = new HashSet<>();
-        all().filter(cluster -> Files.exists(cluster.resolve(StoredConfiguration.SETTINGS)))
-                .forEach(cluster -> {
-                    ports.add(portOf(cluster));
-                    setting(cluster.resolve(StoredConfiguration.SETTINGS), "data_directory")
-                            .flatMap(data -> setting(Path.of(data, "postgresql.auto.conf"), "port"))
-                            .flatMap(DebianClusters::port)
-                            .ifPresent(ports::add);
-                });
-        return ports;
+        return all().flatMap(DebianClusters::portsOf).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Returns the directory of a cluster that has this port, and another data directory than this one. */
+    public Optional<Path> otherWith(int port, Path data) {
+        return all().filter(cluster -> !isFor(cluster.resolve(StoredConfiguration.SETTINGS), data)
+                        && portsOf(cluster).anyMatch(one -> one == port))
+                .findFirst();
+    }
+
+    private static Stream<Integer> portsOf(Path cluster) {
+        Path settings = cluster.resolve(StoredConfiguration.SETTINGS);
+        return Files.exists(settings)
+                ? Stream.concat(
+                        Stream.of(portOf(cluster)),
+                        setting(settings, "data_directory")
+                                .flatMap(data -> setting(Path.of(data, "postgresql.auto.conf"), "port"))
+                                .flatMap(DebianClusters::port)
+                                .stream())
+                : Stream.empty();
     }
 
     /** Returns the port that the files in a cluster's directory set. */
@@ -56,7 +72,8 @@ public record DebianClusters(Path root) {
                 .orElse(USUAL_PORT);
     }
 
-    static Optional<Integer> port(String value) {
+    /** Returns empty if the text is not a port. */
+    public static Optional<Integer> port(String value) {
         return Optional.of(value.strip())
                 .filter(text -> text.matches("[0-9]{1,5}"))
                 .map(Integer::valueOf)

@@ -126,6 +126,14 @@ final class KeyPlanning {
         Map<String, byte[]> uncaptured = new HashMap<>();
         survey.uncapturedKeyFiles().forEach(file -> uncaptured.put(file.path().name(), await(text.bytes(file))));
         LaterKeyFiles later = search.files(replay, TdeFiles.of(uncaptured, Instant.EPOCH));
+        if (known && wasUninstalled(later)) {
+            return new Outcome(
+                    null,
+                    List.of(),
+                    List.of(
+                            "pg_tde was uninstalled before this backup, so no key is needed, and the files that it has left in pg_tde/ are not restored"),
+                    captured);
+        }
         return known || needsKeys(later)
                 ? withKeys(later)
                 : withoutKeys(later.replay().firstRecord(), captured);
@@ -145,6 +153,16 @@ final class KeyPlanning {
         String note = "WARNING: " + OpenPgTde.FOUND
                 + (encryptsWal ? ". Recovery stops unless you put the fork's wrapper around restore_command" : "");
         return new Outcome(null, List.of(), List.of(note), encryptsWal);
+    }
+
+    /** pg_tde leaves its key files behind. Nothing reads them if the library is not loaded, and neither a page nor the WAL needs it. */
+    private boolean wasUninstalled(LaterKeyFiles later) {
+        return !choice.needsPgTde()
+                && survey.encrypted().isEmpty()
+                && later.replay().firstRecord() == null
+                && later.replay().unread().isEmpty()
+                && !needsKeys(later)
+                && ServerLibraries.certainlyLackPgTde(survey.header(), await(files.configuration()));
     }
 
     private boolean needsKeys(LaterKeyFiles later) {
@@ -252,15 +270,24 @@ final class KeyPlanning {
                             + " older backups ask for the old principal key. `tidemark setup --adopt` takes that backup, and brings back lost settings");
         }
         if (choice.principalKey() != null) {
-            notes.add("the restored server still lists the origin's key providers, and uses none of them:"
-                    + " pg_tde_list_all_global_key_providers() and pg_tde_list_all_database_key_providers() list them; remove them with"
-                    + " pg_tde_delete_global_key_provider('NAME') and pg_tde_delete_database_key_provider('NAME')");
+            notes.add(aboutProviders(keys.sharedProviders()));
         }
         return new Outcome(
                 new PlannedKeys(preparation, keys, List.copyOf(notes)),
                 settings,
                 notes,
                 keys.wal() == WalOnDisk.PLAIN_AS_ON_ORIGIN);
+    }
+
+    /** @param shared the origin's providers at which the restored server has its own keys */
+    private static String aboutProviders(Set<String> shared) {
+        return (shared.isEmpty()
+                        ? "the restored server still lists the origin's key providers, and uses none of them:"
+                        : "the restored server gets its key from the origin's provider \""
+                                + String.join("\" and \"", shared)
+                                + "\", so do not remove it. If the origin has other providers, they are unused:")
+                + " pg_tde_list_all_global_key_providers() and pg_tde_list_all_database_key_providers() list them; remove them with"
+                + " pg_tde_delete_global_key_provider('NAME') and pg_tde_delete_database_key_provider('NAME')";
     }
 
     /** Returns the configuration files of the cluster whose place the restored one takes. Blocks. */

@@ -29,7 +29,12 @@ public record OtherCluster(String name, TimelineId timeline, List<ServerSetting>
      * @param own the highest one that the cluster has had; 0 if there is none
      */
     public static TimelineId timelineAfter(long origins, long own) {
-        return TimelineId.of(own >= origins + DISTANCE / 2 ? own + 1 : origins + DISTANCE);
+        return TimelineId.of(keepsItsDistance(origins, own) ? own + 1 : origins + DISTANCE);
+    }
+
+    /** Returns whether a timeline is as far above another as a refresh puts it. PostgreSQL itself takes the next free number. */
+    public static boolean keepsItsDistance(long origins, long own) {
+        return own >= origins + DISTANCE / 2;
     }
 
     /** Returns whether the settings give the server a port. */

@@ -51,6 +51,9 @@ public final class RecoverySettings {
             "sed -E '/^recovery_target(_lsn|_name|_time|_timeline|_xid)? = .../d; /^recovery_end_command/d' postgresql.auto.conf"
                     + " > postgresql.auto.conf.tmp && sync postgresql.auto.conf.tmp && mv postgresql.auto.conf.tmp postgresql.auto.conf";
 
+    /** The beginning of the {@code restore_command} of a refresh. */
+    private static final String SKIP_TIMELINES = "f=%f; case $f in *.history) ";
+
     private RecoverySettings() {}
 
     /**
@@ -111,8 +114,8 @@ public final class RecoverySettings {
      * cluster's own {@code restore_command}, and is taken out when recovery ends. Source: PostgreSQL 17, {@code findNewestTimeLine} (timeline.c).
      */
     public static List<ServerSetting> becoming(List<ServerSetting> ofCopy, TimelineId recovered, OtherCluster cluster) {
-        String taken = "f=%f; case $f in *.history) n=$((0x${f%%.*})); test $n -gt " + recovered.number()
-                + " && test $n -lt " + cluster.timeline().number() + " && : >\"%p\" && exit;; esac; ";
+        String taken = SKIP_TIMELINES + "n=$((0x${f%%.*})); test $n -gt " + recovered.number() + " && test $n -lt "
+                + cluster.timeline().number() + " && : >\"%p\" && exit;; esac; ";
         String forget = FORGET_TARGET.replace("/d' ", "/d; /^restore_command = .f=/d' ")
                 + " && kill -HUP $(head -n 1 postmaster.pid)";
         List<ServerSetting> all = new ArrayList<>(cluster.settings());
@@ -126,6 +129,11 @@ public final class RecoverySettings {
             }
         }
         return all;
+    }
+
+    /** Returns whether {@link #becoming} has written this {@code restore_command}. */
+    public static boolean isOfRefresh(String restoreCommand) {
+        return restoreCommand.startsWith(SKIP_TIMELINES);
     }
 
     /** Returns the settings for a server that takes its origin's place, but must not archive yet. */

@@ -124,7 +124,8 @@ public final class ServerStart {
         }
     }
 
-    private Optional<Integer> port(RestorePlan plan) {
+    /** Returns the port for the command line; empty if the server's configuration decides. */
+    public Optional<Integer> port(RestorePlan plan) {
         boolean isCopy = plan.request().destination().needsOtherPort()
                 && command.debian(plan.directory()).isEmpty();
         return Optional.ofNullable(port).or(() -> isCopy ? Optional.of(PORT_OF_COPIES) : Optional.empty());

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param internalKeys null if the relations keep their keys
  * @param settings the values of pg_tde's settings that the restored server needs, by name
  * @param unwantedRings the key rings in the backup that are not restored, because they hold the origin's principal keys
+ * @param sharedProviders the origin's global providers at which the server has keys of its own
  * @param ofDatabases the keys that the databases had on the origin
  */
 public record KeyPlan(
@@ -56,6 +57,7 @@ public record KeyPlan(
         KeyChoice.@Nullable NewKeys internalKeys,
         Map<String, String> settings,
         Set<FilePath> unwantedRings,
+        Set<String> sharedProviders,
         DatabaseKeys ofDatabases) {
     private static final int SHORT_KEY_BITS = 128;
 
@@ -122,6 +124,7 @@ public record KeyPlan(
                 choice.internalKeys(),
                 settings,
                 unwanted,
+                keys.sharedProviders(),
                 new DatabaseKeys(files, later));
     }
 

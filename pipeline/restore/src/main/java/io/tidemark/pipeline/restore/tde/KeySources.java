@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -22,6 +23,7 @@ import reactor.core.scheduler.Scheduler;
  * @param origins the providers that the origin's own files name, or those that the configuration puts in their place
  * @param settings the providers in {@code keys.provider}, by name
  * @param providers returns one of these providers
+ * @param ofOrigin returns one of the origin's providers, for a principal key that the user has named there
  * @param random makes keys and initialization vectors
  * @param files the scheduler for reading key files
  * @param toCreate the providers at which the restore creates a key before it writes. Their key rings need not exist yet
@@ -31,6 +33,7 @@ public record KeySources(
         PrincipalKeys origins,
         Map<String, KeyProviderSettings> settings,
         Function<String, KeyProvider> providers,
+        Function<ProviderFile.Provider, KeyProvider> ofOrigin,
         SecureRandom random,
         Scheduler files,
         Set<String> toCreate,
@@ -46,11 +49,11 @@ public record KeySources(
             Function<String, KeyProvider> providers,
             SecureRandom random,
             Scheduler files) {
-        this(origins, settings, providers, random, files, Set.of(), null);
+        this(origins, settings, providers, provider -> providers.apply(provider.name()), random, files, Set.of(), null);
     }
 
     KeySources withOrigins(PrincipalKeys others) {
-        return new KeySources(others, settings, providers, random, files, toCreate, dataDirectory);
+        return new KeySources(others, settings, providers, ofOrigin, random, files, toCreate, dataDirectory);
     }
 
     /** Returns the same sources as if all key providers of the origin were lost. */

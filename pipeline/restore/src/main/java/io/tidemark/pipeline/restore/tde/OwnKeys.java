@@ -89,7 +89,7 @@ final class OwnKeys implements AutoCloseable {
             KeyChoice.Named all = choice.principalKey();
             if (all != null) {
                 // Under this key no record of the WAL may write its provider, so any equal one will do.
-                keys.ofAll = keys.placed(NewPrincipalKey.fetch(all, sources), any -> true);
+                keys.ofAll = keys.placed(NewPrincipalKey.fetch(all, sources, files), any -> true);
                 known.put(all, keys.ofAll);
             }
             new TreeMap<>(routing.named())
@@ -97,7 +97,8 @@ final class OwnKeys implements AutoCloseable {
                             database,
                             known.computeIfAbsent(
                                     named,
-                                    unused -> keys.placed(NewPrincipalKey.fetch(named, sources), keys::isUnchanged))));
+                                    unused -> keys.placed(
+                                            NewPrincipalKey.fetch(named, sources, files), keys::isUnchanged))));
             if (!routing.spared().isEmpty()) {
                 String file = routing.spare();
                 Own spare = keys.placed(

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.tde.keys.KeyRing;
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.FileOptions;
 import io.tidemark.crypto.tde.keys.ProviderFile.KmipOptions;
 import io.tidemark.crypto.tde.keys.ProviderFile.Options;
@@ -45,6 +46,15 @@ final class ProviderForServer {
                     : ring(file);
         }
         return ours instanceof InVault vault ? vault(vault) : kmip((InKmip) ours, key);
+    }
+
+    /** Fails if pg_tde could not find a key of this name at one of its own providers. */
+    static void requireName(ProviderFile.Provider provider, String key) {
+        int most = provider.options() instanceof KmipOptions ? KMIP_NAME_BYTES : NAME_BYTES;
+        if (key.getBytes(StandardCharsets.UTF_8).length > most) {
+            throw new UsageError(
+                    "--principal-key: the key's name is longer than " + most + " bytes", "choose a shorter name");
+        }
     }
 
     private static boolean isEmpty(FromFile file) {

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
@@ -36,8 +37,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -127,6 +130,19 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
      */
     public SortedMap<String, String> filesOfProviders() {
         return TdeFiles.of(files, Instant.EPOCH).filesOfProviders();
+    }
+
+    /** Returns the names of the origin's global providers that the restored key files still refer to. */
+    Set<String> sharedProviders() {
+        TdeFiles made = TdeFiles.of(files, Instant.EPOCH);
+        return made.headers().values().stream()
+                .map(PrincipalKeyHeader::info)
+                .filter(key -> TdeFiles.providerOwner(key) == PrincipalKeyHeader.Info.SERVER)
+                .flatMap(key -> made.provider(key).stream())
+                .filter(provider -> origin.files().providers(PrincipalKeyHeader.Info.SERVER).stream()
+                        .anyMatch(file -> file.providers().contains(provider)))
+                .map(ProviderFile.Provider::name)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     public List<String> remarks() {

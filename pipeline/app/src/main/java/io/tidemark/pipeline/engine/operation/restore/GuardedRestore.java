@@ -83,7 +83,7 @@ public final class GuardedRestore implements AutoCloseable {
         return site;
     }
 
-    /** Writes nothing. Fails for an objection that the caller does not accept; the one about the old host waits for {@link #run}. */
+    /** Writes nothing. Fails for an objection that the caller does not accept; those about the old host and a replaced cluster wait for {@link #run}. */
     public Planned plan(RunMode mode) {
         Predicate<Objection.Kind> due = kind -> mode.isDryRun() ? kind.stopsADryRun() : kind != Objection.Kind.OLD_HOST;
         requireAccepted(objections, due);
@@ -116,7 +116,12 @@ public final class GuardedRestore implements AutoCloseable {
             requireNothingLater(statement, point, plan);
         }
         if (refresh != null) {
-            refresh.requireApart(plan);
+            refresh.requireApart(plan, order.start());
+            refresh.objection(plan).ifPresent(objections::add);
+            if (mode.isDryRun()) {
+                refresh.objection(plan)
+                        .ifPresent(one -> caller.warn(one.refusal().getMessage() + ". The restore will ask"));
+            }
         }
         InstantSteps.requirePossible(plan, mode);
         if (order.start() != null) {

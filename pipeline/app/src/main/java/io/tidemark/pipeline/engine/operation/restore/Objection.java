@@ -17,6 +17,8 @@ public record Objection(Kind kind, TidemarkException refusal) {
         INVALID_DATABASE,
         /** An instant recovery of production cannot keep its backup from expiry. */
         BACKUP_NOT_CLAIMED,
+        /** A refresh would replace a cluster that no refresh has made, which may be production. */
+        NOT_A_COPY,
         /** Only a person knows whether the old primary of a take-over is stopped. */
         OLD_HOST;
 

@@ -26,7 +26,6 @@ import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellLine;
-import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
@@ -37,9 +36,10 @@ import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.unarchived.WalSource;
 import io.tidemark.pipeline.tde.CaptureReader;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,9 +50,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a restore needs if its copy becomes another configured cluster, such as staging. It finds the timeline and the settings, and makes sure that
@@ -63,6 +63,9 @@ final class Refresh {
     private final ClusterSettings origin;
     private final ClusterSettings cluster;
     private final RestoreCaller caller;
+
+    /** Whether the directory is the cluster's, but was not made as a copy. */
+    private boolean isOriginal;
 
     /** The cluster's repositories that have answered, with the systems that they have. */
     private final Map<RepositorySettings, List<SystemIdentifier>> answered = new LinkedHashMap<>();
@@ -100,7 +103,8 @@ final class Refresh {
         }
         try {
             requireOwn(root, originsSystems);
-            own = Math.max(own, highestOnDisk(root));
+            isOriginal = RenamedCluster.isClusterIn(root) && !WalSource.isCopy(root) && !RefreshSigns.in(root);
+            own = Math.max(own, RefreshSigns.highestTimeline(root));
         } catch (IOException e) {
             throw cannotLook(root, e);
         }
@@ -156,20 +160,6 @@ final class Refresh {
                 .orElse(0);
     }
 
-    /** The replaced server may have begun a timeline that it has not archived. */
-    private static long highestOnDisk(Path root) throws IOException {
-        Path wal = root.resolve("pg_wal");
-        if (!Files.isDirectory(wal)) {
-            return 0;
-        }
-        try (Stream<Path> files = Files.list(wal)) {
-            return files.flatMap(file -> WalFileName.parse(String.valueOf(file.getFileName())).stream())
-                    .mapToLong(name -> name.timeline().number())
-                    .max()
-                    .orElse(0);
-        }
-    }
-
     private List<ServerSetting> settings() {
         List<String> options = site.carriedConfiguration();
         options.addAll(List.of("--cluster", cluster.name()));
@@ -183,10 +173,7 @@ final class Refresh {
                         "restore_command",
                         new RestoreCommandLine(launcher, () -> options)
                                 .text(List.of(), null, null, ChosenBranch.none()))));
-        String port = Conninfo.words(Objects.toString(cluster.connection(), "")).getOrDefault("port", "");
-        if (port.matches("[0-9]{1,5}")) {
-            settings.add(new ServerSetting("port", port));
-        }
+        ClusterPorts.ofConnection(cluster).ifPresent(port -> settings.add(new ServerSetting("port", port.toString())));
         return settings;
     }
 
@@ -215,14 +202,39 @@ final class Refresh {
                         + ".data-directory. If it is right, stop that server and move the directory away");
     }
 
-    /** Fails if the copy would share a key, a timeline or a directory with the origin. */
-    void requireApart(RestorePlan plan) {
+    /** Returns the question that must be answered if the names of the two clusters may be swapped. */
+    Optional<Objection> objection(RestorePlan plan) {
+        if (!isOriginal) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Objection(
+                        Objection.Kind.NOT_A_COPY,
+                        new RefusedForSafety(
+                                "'" + plan.directory() + "' holds cluster " + cluster.name()
+                                        + ", which no refresh has made, so it may be production. It would get the rows of cluster "
+                                        + origin.name(),
+                                "--cluster names the origin, and --become the cluster that is replaced. If that is right, add --yes this once")));
+    }
+
+    /**
+     * Fails if the copy would share a key, a timeline or a directory with the origin, or a port with any cluster.
+     *
+     * @param start null if the restore does not start the server
+     */
+    void requireApart(RestorePlan plan, @Nullable ServerStart start) {
         Destination destination = plan.request().destination();
         if (plan.keys() != null && destination.keys().principalKey() == null) {
             throw new UsageError(
                     "pg_tde encrypts cluster " + origin.name() + ", so " + cluster.name()
                             + " needs a principal key of its own",
-                    "add --principal-key PROVIDER:NAME --create-principal-key, with a provider of keys.provider");
+                    plan.request()
+                            .command()
+                            .offer(OwnPrincipalKey.options(
+                                    keyFiles(plan).stream().findFirst().orElseGet(TdeFiles::none),
+                                    origin,
+                                    cluster.name(),
+                                    plan.directory())));
         }
         if (plan.keys() != null) {
             requireOtherKeys(plan);
@@ -238,19 +250,29 @@ final class Refresh {
         List<Path> changed = disksOf(plan.directory());
         plan.places().outside().forEach(place -> changed.add(place.directory()));
         requireNobodyElses(changed);
+        ClusterPorts ports = new ClusterPorts(site.configuration());
+        ports.requireFree(cluster);
+        if (start != null) {
+            start.port(plan).ifPresent(port -> ports.requireFree(cluster, port));
+        }
+    }
+
+    private static List<TdeFiles> keyFiles(RestorePlan plan) {
+        CaptureReader captures =
+                new CaptureReader(plan.source().objects(), plan.draft().system().system());
+        return awaitList(plan.draft()
+                .manifest()
+                .takeWhile(line -> !(line instanceof ManifestLine.Entry))
+                .ofType(ManifestLine.Capture.class)
+                .transform(inTurn(line -> captures.files(line.node(), line.capture()), 1)));
     }
 
     /** pg_tde finds a key by its name, so the names that the backup has are taken. */
     private void requireOtherKeys(RestorePlan plan) {
-        CaptureReader captures =
-                new CaptureReader(plan.source().objects(), plan.draft().system().system());
-        List<String> taken = awaitList(plan.draft()
-                .manifest()
-                .takeWhile(line -> !(line instanceof ManifestLine.Entry))
-                .ofType(ManifestLine.Capture.class)
-                .transform(inTurn(line -> captures.files(line.node(), line.capture()), 1))
-                .flatMapIterable(files -> files.headers().values())
-                .map(header -> header.info().name()));
+        List<String> taken = keyFiles(plan).stream()
+                .flatMap(files -> files.headers().values().stream())
+                .map(header -> header.info().name())
+                .toList();
         for (KeyChoice.Named named : plan.request().destination().keys().named()) {
             if (taken.contains(named.key())) {
                 throw new UsageError(
