@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param tlsVersion for example {@code TLSv1.3}
  * @param serverCertificates the server's certificate first, then those of its authorities
  * @param clientCertificate our certificate; null if we have none. TLS does not tell whether the server asked for it
- * @param versions the KMIP versions that the server lists, in its order
+ * @param versions the KMIP versions that the server lists, in its order; empty if this client may not ask for them
  */
 public record HostReport(
         KmipHost host,

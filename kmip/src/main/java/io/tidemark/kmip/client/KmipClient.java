@@ -153,6 +153,7 @@ public final class KmipClient implements AutoCloseable {
             return Exchange.of(
                             new Exchange.Question<>(ALL_VERSIONS, Versions.PREFERRED, attempt, deadline),
                             dialed.connection())
+                    .onErrorReturn(Versions::isDenied, List.of())
                     .map(versions -> report(host, now, dialed, begun, versions));
         });
     }

@@ -1,5 +1,6 @@
 package io.tidemark.kmip.client;
 
+import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.KmipException.Attempt;
 import io.tidemark.kmip.KmipException.ServerRefused;
 import io.tidemark.kmip.KmipException.TimedOut;
@@ -28,6 +29,8 @@ final class Versions {
     static final ProtocolVersion PREFERRED = ProtocolVersion.V1_4;
 
     private static final DiscoverVersions QUESTION = new DiscoverVersions(ProtocolVersion.SUPPORTED);
+
+    private static final int PERMISSION_DENIED = 0x0C;
 
     private final Attempt attempt;
     private final AtomicInteger generation = new AtomicInteger();
@@ -89,9 +92,25 @@ final class Versions {
      * 1.0.
      */
     private static Mono<List<ProtocolVersion>> discover(Asking asking) {
-        return asking.apply(QUESTION, ProtocolVersion.V1_4)
-                .onErrorResume(Versions::isNotUnderstood, minded -> asking.apply(QUESTION, ProtocolVersion.V1_1))
+        return askedIn(ProtocolVersion.V1_4, asking)
+                .onErrorResume(Versions::isNotUnderstood, minded -> askedIn(ProtocolVersion.V1_1, asking))
                 .onErrorResume(Versions::isNotUnderstood, minded -> Mono.just(List.of(ProtocolVersion.V1_0)));
+    }
+
+    /** A server that denies the question has read its header, so it has that version. pg_tde never asks, and its role may lack the right. */
+    private static Mono<List<ProtocolVersion>> askedIn(ProtocolVersion header, Asking asking) {
+        return asking.apply(QUESTION, header)
+                .onErrorReturn(
+                        Versions::isDenied,
+                        ProtocolVersion.SUPPORTED.stream()
+                                .filter(header::isAtLeast)
+                                .toList());
+    }
+
+    /** Returns whether the server knows this client, and does not allow it the operation. */
+    static boolean isDenied(Throwable failure) {
+        return failure instanceof KmipException.NotPermitted refused
+                && refused.resultReason().orElse(0) == PERMISSION_DENIED;
     }
 
     private static boolean isNotUnderstood(Throwable failure) {

@@ -98,10 +98,11 @@ public record RequestMessage(ProtocolVersion version, long firstId, List<Request
         List<BatchResult> results = new ArrayList<>(Collections.nCopies(items.size(), new BatchResult.Unanswered()));
         for (ResponseItem item : response.items()) {
             ByteString id = item.id();
-            if (id == null) {
+            // The specification demands the identifier only in a batch of several operations.
+            if (id == null && !(items.size() == 1 && item.isSuccess() && item.operation() != null)) {
                 return refusalOfAll(response, item);
             }
-            int index = indexOf(id);
+            int index = id == null ? 0 : indexOf(id);
             if (!(results.get(index) instanceof BatchResult.Unanswered)) {
                 throw MalformedMessage.of("two results for operation %d of the batch", index + 1);
             }

@@ -126,6 +126,25 @@ final class RequestMessageTest {
                 .isEqualTo("key-2");
     }
 
+    /** The identifier is required only in a batch of several operations, so some servers do not repeat it. */
+    @Test
+    void results_onlyOneWithoutItsIdentifier_belongsToTheOnlyOperation() {
+        Structure result = Structure.of(Tag.BATCH_ITEM)
+                .enumeration(Tag.OPERATION, Operation.GET.code())
+                .enumeration(Tag.RESULT_STATUS, 0)
+                .add(Structure.of(Tag.RESPONSE_PAYLOAD)
+                        .text(Tag.UNIQUE_IDENTIFIER, "key-1")
+                        .build())
+                .build();
+
+        assertThat(RequestMessage.of(ProtocolVersion.V1_4, 7, GET).results(response(ProtocolVersion.V1_4, result)))
+                .singleElement()
+                .isInstanceOf(BatchResult.Success.class);
+        assertThatThrownBy(() -> RequestMessage.of(ProtocolVersion.V1_4, 7, new DiscoverVersions(List.of()))
+                        .results(response(ProtocolVersion.V1_4, result)))
+                .isInstanceOf(MalformedMessage.class);
+    }
+
     /** PyKMIP stops after a failed operation, although it was asked to continue. */
     @Test
     void results_fewerThanWereAskedFor_leaveTheOthersUnanswered() {

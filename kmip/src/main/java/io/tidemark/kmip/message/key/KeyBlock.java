@@ -87,7 +87,8 @@ public record KeyBlock(
 
     private static void checkWrapping(@Nullable KeyWrapping found, @Nullable KeyWrapping asked) {
         if (asked == null && found != null) {
-            throw new MalformedMessage("the key is wrapped, expected an unwrapped one");
+            throw new MalformedMessage(
+                    "the key is wrapped, expected an unwrapped one. Cosmian KMS with a key_encryption_key also needs default_unwrap_type = [\"SymmetricKey\"]");
         }
         if (asked != null && found == null) {
             throw new MalformedMessage("the key is not wrapped, expected a wrapped one");
