@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -169,6 +170,26 @@ final class VaultTest {
         }
         assertThat(cluster.recovered("after-the-seal", "--latest"))
                 .isEqualTo(ledger.last().state());
+    }
+
+    @Test
+    @Order(7)
+    void keyThatVaultWillDelete_isAWarningOfInitCheckAndStatus_withinThirtyDays() throws IOException {
+        String key = "key=" + vault.administer("", "kv", "get", "-mount=secret", "-field=key", KEY);
+        vault.administer("", "kv", "metadata", "put", "-mount=secret", "-delete-version-after=2400h", KEY);
+        vault.administer("", "kv", "put", "-mount=secret", KEY, key);
+        assertThat(cluster.run("keys", "status").said()).containsPattern("ends +20\\S+ .*" + KEY);
+        assertThat(cluster.product().run("check").said()).doesNotContain("will delete");
+
+        vault.administer("", "kv", "metadata", "put", "-mount=secret", "-delete-version-after=48h", KEY);
+        vault.administer("", "kv", "put", "-mount=secret", KEY, key);
+
+        assertThat(List.of(
+                        cluster.product().run("check").said(),
+                        cluster.product().run("init", "--without-recovery-key").said(),
+                        cluster.product().run("keys", "status").said()))
+                .allSatisfy(said -> assertThat(said).contains(KEY, "will delete", "delete-version-after=0"));
+        assertThat(cluster.product().run("keys", "status", "--json").output()).contains("\"keyEnds\":[{");
     }
 
     @Test

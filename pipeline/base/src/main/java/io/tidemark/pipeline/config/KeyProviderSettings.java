@@ -27,6 +27,7 @@ public sealed interface KeyProviderSettings {
      * @param namespace null for none
      * @param trust absolute path of certificates in PEM; null for the certificates that Java trusts
      * @param dataDirectory of the PostgreSQL server that the token file belongs to; null if the file belongs to Tidemark
+     * @param nodes the addresses to which the server may redirect
      */
     record InVault(
             String name,
@@ -35,7 +36,8 @@ public sealed interface KeyProviderSettings {
             Path tokenFile,
             @Nullable String namespace,
             @Nullable Path trust,
-            @Nullable Path dataDirectory)
+            @Nullable Path dataDirectory,
+            List<URI> nodes)
             implements KeyProviderSettings {
         public InVault(
                 String name,
@@ -44,7 +46,7 @@ public sealed interface KeyProviderSettings {
                 Path tokenFile,
                 @Nullable String namespace,
                 @Nullable Path trust) {
-            this(name, address, mount, tokenFile, namespace, trust, null);
+            this(name, address, mount, tokenFile, namespace, trust, null, List.of());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory file in which Tidemark remembers the keyset generations that it has used; null for the default place
  * @param cache for the keys of key servers
  * @param tdeCiphers for the KMIP servers that pg_tde's own providers name; empty for the defaults
+ * @param tdeVaultNodes where the Vault servers that pg_tde's own providers name may redirect
  */
 public record KeySettings(
         SortedMap<String, KeyProviderSettings> providers,
@@ -25,10 +27,12 @@ public record KeySettings(
         @Nullable SecretReference recoveryPassphrase,
         @Nullable Path memory,
         KeyCacheSettings cache,
-        List<String> tdeCiphers) {
+        List<String> tdeCiphers,
+        List<URI> tdeVaultNodes) {
     public KeySettings {
         providers = Collections.unmodifiableSortedMap(new TreeMap<>(providers));
         recipients = List.copyOf(recipients);
         tdeCiphers = List.copyOf(tdeCiphers);
+        tdeVaultNodes = List.copyOf(tdeVaultNodes);
     }
 }

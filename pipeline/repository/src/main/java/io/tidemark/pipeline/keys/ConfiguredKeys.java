@@ -26,6 +26,7 @@ import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -319,6 +320,10 @@ public final class ConfiguredKeys {
         return provider instanceof KeyProviderSettings.FromFile file
                 ? KeySource.file(file(file), file.file())
                 : servers.cached(provider, settings.cache());
+    }
+
+    List<URI> tdeVaultNodes() {
+        return settings.tdeVaultNodes();
     }
 
     List<String> tdeCiphers() {

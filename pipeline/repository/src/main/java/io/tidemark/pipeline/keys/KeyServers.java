@@ -99,7 +99,8 @@ public final class KeyServers implements AutoCloseable {
                 settings.namespace(),
                 settings.trust(),
                 VAULT_DEADLINE,
-                settings.dataDirectory());
+                settings.dataDirectory(),
+                settings.nodes());
         ProxySettings through = proxy.get();
         VaultKeyProvider provider = new VaultKeyProvider(
                 settings.name(),

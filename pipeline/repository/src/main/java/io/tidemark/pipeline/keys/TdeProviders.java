@@ -98,7 +98,8 @@ public final class TdeProviders {
                     path(provider, options.tokenPath()),
                     options.namespace(),
                     trust == null || trust.isEmpty() ? null : path(provider, trust),
-                    dataDirectory);
+                    dataDirectory,
+                    keys.tdeVaultNodes());
         } catch (IllegalArgumentException noAddress) {
             throw unusable(provider, "its url is not an address", noAddress);
         }

@@ -178,7 +178,8 @@ final class TdeProvidersTest {
                         data.resolve("token"),
                         "ns1",
                         data.resolve("ca.pem"),
-                        data));
+                        data,
+                        List.of()));
         assertThat(settings.dataDirectory()).as("its files may be the server's").isEqualTo(data);
         assertThat(least.trust()).isNull();
     }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.keys;
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.check.host.KeyEnd;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -38,7 +39,9 @@ public final class KeysStatusCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        List<KeysetStatus> roots = new KeysOperation(context.site(), context.cluster()).status();
+        KeysOperation keys = new KeysOperation(context.site(), context.cluster());
+        List<KeysetStatus> roots = keys.status();
+        List<KeyEnd> ends = keys.ends();
         int newest = roots.stream().mapToInt(KeysetStatus::used).max().orElse(0);
         ExitCode worst = ExitCode.DONE;
         for (KeysetStatus root : roots) {
@@ -55,13 +58,29 @@ public final class KeysStatusCommand implements Verb {
                                 root.generations().stream()
                                         .map(KeysStatusCommand::shown)
                                         .toList(),
+                                ends.isEmpty() ? null : ends,
                                 message(root.failure())));
             } else {
                 print(context.console().out(), root, newest);
             }
             worst = ExitCode.first(worst, code(root, newest));
         }
+        if (!json) {
+            ends.forEach(end -> context.console()
+                    .out()
+                    .println(Printable.of("ends          " + UtcTime.format(end.ends()) + "  " + end.described())));
+        }
+        warnOf(ends, context);
         return worst;
+    }
+
+    /** Warns of the keys that end within 30 days. */
+    public static void warnOf(List<KeyEnd> ends, CommandContext context) {
+        ends.stream()
+                .filter(end -> end.isNear(context.clock().instant()))
+                .forEach(end -> context.console()
+                        .err()
+                        .println(Printable.of("tidemark: warning: " + end.warning() + "; " + end.hint())));
     }
 
     private static ExitCode code(KeysetStatus root, int newest) {
@@ -132,6 +151,7 @@ public final class KeysStatusCommand implements Verb {
             int used,
             int remembered,
             List<Shown> generations,
+            @Json.IfPresent @Nullable List<KeyEnd> keyEnds,
             @Json.IfPresent @Message @Nullable String error) {}
 
     private record Shown(

@@ -119,7 +119,9 @@ final class KmipHostText {
     }
 
     private static String versions(HostReport report) {
-        return report.versions().stream().map(ProtocolVersion::toString).collect(Collectors.joining(" "));
+        return report.versions().isEmpty()
+                ? "none reported"
+                : report.versions().stream().map(ProtocolVersion::toString).collect(Collectors.joining(" "));
     }
 
     private static String vendor(Query.Answer answer) {

@@ -8,10 +8,12 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.KeysCommand;
+import io.tidemark.pipeline.cli.keys.KeysStatusCommand;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
+import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
@@ -103,6 +105,7 @@ public final class InitCommand implements Verb {
                         .println("tidemark: repository \"" + repository.name() + "\": " + cloud.limits());
             }
         }
+        KeysStatusCommand.warnOf(new KeysOperation(context.site(), context.cluster()).ends(), context);
         init.othersThatLackOne()
                 .forEach(text -> context.console().err().println(Printable.of("tidemark: warning: " + text)));
         return ExitCode.DONE;

@@ -125,7 +125,7 @@ public final class CheckOperation {
                         Verdict.FAIL,
                         Concern.KEY_UNAVAILABLE,
                         "",
-                        new KeysProbe(site.configuration().keys(), site.keys())));
+                        new KeysProbe(site.configuration().keys(), site.keys(), site.clock())));
         addCertificates(run, keyServices);
         if (cluster.schedule().isSet()) {
             run.add("schedule", scheduled);

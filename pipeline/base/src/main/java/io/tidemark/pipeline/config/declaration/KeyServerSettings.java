@@ -19,9 +19,25 @@ public final class KeyServerSettings {
             null,
             Disclosure.OPEN,
             "The address of a server with Vault or OpenBao. Keys are in a KV store there, as pg_tde uses it; version 2 of the store"
-                    + " is recommended. The server's certificate and name are always verified, and redirects are not followed. http is"
+                    + " is recommended. The server's certificate and name are always verified, and redirects are followed only to vault.nodes. http is"
                     + " allowed only for this host, where an agent may listen.",
             "https://vault.example.com:8200");
+
+    public static final Setting<URI> VAULT_NODE = new Setting<>(
+            "keys.provider.*.vault.nodes.#",
+            new SettingType.TlsAddress(),
+            null,
+            Disclosure.OPEN,
+            "The addresses to which a standby Vault may redirect, as each node has it in api_addr. The token is sent to no others.",
+            "https://vault2.example.com:8200");
+
+    public static final Setting<URI> TDE_VAULT_NODE = new Setting<>(
+            "keys.tde.vault.nodes.#",
+            new SettingType.TlsAddress(),
+            null,
+            Disclosure.OPEN,
+            "The addresses to which the Vault servers that pg_tde's own providers name may redirect, in all clusters. Their tokens are sent to no others.",
+            "https://vault2.example.com:8200");
 
     public static final Setting<String> VAULT_MOUNT = new Setting<>(
             "keys.provider.*.vault.mount",
@@ -153,6 +169,7 @@ public final class KeyServerSettings {
 
     static final List<Setting<?>> ALL = List.of(
             VAULT_ADDRESS,
+            VAULT_NODE,
             VAULT_MOUNT,
             VAULT_TOKEN_FILE,
             VAULT_NAMESPACE,
@@ -167,7 +184,8 @@ public final class KeyServerSettings {
             KMIP_CONNECT_TIMEOUT,
             KMIP_REQUEST_TIMEOUT,
             KMIP_DEADLINE,
-            TDE_KMIP_CIPHER);
+            TDE_KMIP_CIPHER,
+            TDE_VAULT_NODE);
 
     private KeyServerSettings() {}
 }

@@ -211,6 +211,19 @@ public interface SettingType<T> {
         }
     }
 
+    /** The address of a server that is asked only over TLS. */
+    record TlsAddress() implements SettingType<URI> {
+        @Override
+        public Optional<URI> parse(String text) {
+            return new Endpoint().parse(text).filter(uri -> uri.getScheme().equals("https"));
+        }
+
+        @Override
+        public String expected() {
+            return "https://host[:port]";
+        }
+    }
+
     /** The address of a KMIP server. */
     record KmipServer() implements SettingType<KmipHost> {
         @Override

@@ -81,7 +81,8 @@ final class ConfigurationBuilder {
                         values.orNull(Settings.MEMORY_DIRECTORY),
                         new KeyCacheSettings(
                                 values.required(Settings.CACHE_LIFETIME), values.required(Settings.CACHE_STALE_FOR)),
-                        keyValues.tdeCiphers()),
+                        keyValues.tdeCiphers(),
+                        keyValues.tdeVaultNodes()),
                 new ArchivePushSettings(values.required(Settings.PUSH_DEADLINE)),
                 new ArchiveGetSettings(values.required(Settings.GET_DEADLINE), values.required(Settings.GET_PATIENCE)),
                 new BackupDefaults(

@@ -71,8 +71,15 @@ final class KeyValues {
         }
         return address.isEmpty() || tokenFile.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        new KeyProviderSettings.InVault(name, address.get(), mount, tokenFile.get(), namespace, trust));
+                : Optional.of(new KeyProviderSettings.InVault(
+                        name,
+                        address.get(),
+                        mount,
+                        tokenFile.get(),
+                        namespace,
+                        trust,
+                        null,
+                        list(KeyServerSettings.VAULT_NODE, name)));
     }
 
     private Optional<KeyProviderSettings> kmip(String name, String group) {
@@ -103,6 +110,10 @@ final class KeyValues {
                 ? Optional.empty()
                 : Optional.of(new KeyProviderSettings.InKmip(
                         name, hosts, certificate.get(), key, password, trust.get(), serverName, ciphers, waits));
+    }
+
+    List<URI> tdeVaultNodes() {
+        return list(KeyServerSettings.TDE_VAULT_NODE);
     }
 
     List<String> tdeCiphers() {

@@ -14,11 +14,12 @@ import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyState;
+import java.time.Clock;
 
 /**
  * Checks whether each configured key can be fetched, whether key files have a safe mode, and whether the public half of the
  * recovery key is readable. */
-public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Probe {
+public record KeysProbe(KeySettings settings, ConfiguredKeys keys, Clock clock) implements Probe {
 
     @Override
     public void examine(ProbeReport report) {
@@ -27,6 +28,9 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
             return;
         }
         keys.wanted().forEach(wanted -> tryKey(report, wanted));
+        KeyEnd.ofRepository(keys).stream()
+                .filter(end -> end.isNear(clock.instant()))
+                .forEach(end -> report.warn(end.warning(), end.hint()));
         for (RecipientSettings recipient : settings.recipients()) {
             if (recipient instanceof RecipientSettings.Recovery recovery) {
                 RecoveryKeyPlace.stillHere(recovery.publicKey())

@@ -188,6 +188,12 @@ record TdeFindings(
             }
         });
         fileByKey.forEach((id, file) -> awaitEach(endangered(found, file, id, uses), report::add));
+        // Only a key server gives its keys identifiers, and dates.
+        if (!fileByKey.isEmpty()) {
+            KeyEnd.ofPgTde(found, principals).stream()
+                    .filter(end -> end.isNear(clock.instant()))
+                    .forEach(end -> report.warn(end.warning(), end.hint()));
+        }
     }
 
     private Flux<Finding> endangered(TdeFiles found, String file, String id, Map<String, PrincipalKeyUse> uses) {

@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.check.host;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.kmip.client.KmipHost;
+import io.tidemark.kmip.message.Operation;
 import io.tidemark.kmip.testing.Dialect;
 import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.testing.ScriptedKmipServer;
@@ -32,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,6 +61,7 @@ final class EndangeredKeysTest {
     private final KmipClients servers =
             new KmipClients(() -> loops, Schedulers.boundedElastic(), new SecureRandom(), Map.of());
     private final ScriptedKms kms = new ScriptedKms(Dialect.COSMIAN);
+    private Instant ends;
     private Pki pki;
     private ScriptedKmipServer server;
 
@@ -101,6 +105,28 @@ final class EndangeredKeysTest {
                 .satisfies(finding -> assertThat(finding.text()).contains("deactivates it at a date"));
     }
 
+    @Test
+    void keyThatEndsWithinThirtyDays_isAWarning_withItsDate() {
+        String id = kms.keep("alice", "basic-server-2", KEY);
+        ends = Instant.now().plus(Duration.ofDays(31));
+        assertThat(warnings(id)).isEmpty();
+
+        ends = Instant.now().plus(Duration.ofDays(29)).truncatedTo(ChronoUnit.SECONDS);
+
+        assertThat(warnings(id))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.text()).contains("basic-server-2", "at " + ends));
+    }
+
+    @Test
+    void serverThatDeniesDiscoverVersions_stillShowsItsCertificates() {
+        kms.refuse(Operation.DISCOVER_VERSIONS, 0x0C, "permission denied");
+
+        assertThat(await(service().examine(new KmipHost("localhost", server.port())))
+                        .serverCertificates())
+                .isNotEmpty();
+    }
+
     /** Tidemark finds the key by the files that it encrypts, but pg_tde looks only for its name. */
     @Test
     void secondKeyOfTheSameName_isAWarning() {
@@ -121,15 +147,15 @@ final class EndangeredKeysTest {
                         report -> new TdeFindings(
                                         new ClusterSettings("prod", data, null, null, null, settings),
                                         new PrincipalKeys(
-                                                provider -> new AtServer(id, directory.resolve("keyring.per"))),
+                                                provider -> new AtServer(id, directory.resolve("keyring.per"), ends)),
                                         List.of(service()),
                                         directory,
                                         new KeysInMemory(directory),
                                         Clock.systemUTC(),
                                         Schedulers.boundedElastic())
                                 .examine(data, null, report::add)))
-                .filter(finding ->
-                        finding.verdict() == Verdict.WARN && finding.text().startsWith("principal key"))
+                .filter(finding -> finding.verdict() == Verdict.WARN
+                        && finding.text().matches("(its server will deactivate )?principal key.*"))
                 .collectList()
                 .blockOptional(PATIENCE)
                 .orElseThrow();
@@ -150,7 +176,12 @@ final class EndangeredKeysTest {
     }
 
     /** Gives out the keys of the test set, all with the same identifier on the key server. */
-    private record AtServer(String id, Path ring) implements KeyProvider {
+    private record AtServer(String id, Path ring, Instant ends) implements KeyProvider {
+        @Override
+        public Mono<Instant> endOf(KeyReference reference) {
+            return Mono.justOrEmpty(ends).filter(any -> "basic-server-2".equals(reference.key()));
+        }
+
         @Override
         public String name() {
             return "kms";

@@ -16,6 +16,7 @@ import io.tidemark.kmip.message.key.ManagedObject;
 import io.tidemark.kmip.message.operation.Export;
 import io.tidemark.kmip.message.operation.Get;
 import io.tidemark.kmip.ttlv.Tag;
+import io.tidemark.kmip.ttlv.TtlvItem;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
@@ -24,6 +25,7 @@ import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -91,6 +93,17 @@ final class KeyReading {
     Mono<Attributes> found(UniqueIdentifier id, KeyReference reference) {
         return attributes(id)
                 .doOnNext(attributes -> requireName(attributes, reference, identified(reference.key(), id)));
+    }
+
+    /** Emits the key's Deactivation Date, if it has one. A date of 1970 can mean that there is none. */
+    Mono<Instant> deactivation(UniqueIdentifier id) {
+        return server.ask(new GetAttributes(id, List.of(AttributeName.of(Tag.DEACTIVATION_DATE))))
+                .flatMapIterable(Attributes::list)
+                .map(Attribute::value)
+                .ofType(TtlvItem.DateTime.class)
+                .filter(date -> date.tag().equals(Tag.DEACTIVATION_DATE) && date.epochSeconds() > 0)
+                .map(TtlvItem.DateTime::instant)
+                .next();
     }
 
     /** Returns the state; empty if the server does not tell it. */

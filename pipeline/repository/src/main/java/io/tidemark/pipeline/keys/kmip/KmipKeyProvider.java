@@ -16,9 +16,11 @@ import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
+import io.tidemark.pipeline.keys.provider.KeyWrapper.Wrapped;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
@@ -79,6 +81,16 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
     public Mono<FetchedKey> fetch(KeyReference reference) {
         return told(limit.on(ready(search.fetch(reference)), FetchedKey::close), reference)
                 .doOnDiscard(FetchedKey.class, FetchedKey::close);
+    }
+
+    /** The date is the key's Deactivation Date. Of several keys with one name, none is asked. */
+    @Override
+    public Mono<Instant> endOf(KeyReference reference) {
+        return told(
+                limit.on(ready(Mono.defer(() -> search.located(reference))
+                        .filter(ids -> ids.size() == 1)
+                        .flatMap(ids -> reading.deactivation(ids.get(0))))),
+                reference);
     }
 
     /** Asks for the state of the key with this identifier, without fetching it. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys.provider;
 
+import java.time.Instant;
 import reactor.core.publisher.Mono;
 
 /**
@@ -28,6 +29,14 @@ public interface KeyProvider {
 
     /** Returns one key, as described above. */
     Mono<FetchedKey> fetch(KeyReference reference);
+
+    /**
+     * Emits when the server will delete or deactivate a key; nothing if it has no such date. Only the {@link #uncached} provider knows it.
+     * Fails as {@link #fetch} does.
+     */
+    default Mono<Instant> endOf(KeyReference reference) {
+        return Mono.empty();
+    }
 
     /** Returns the same provider without a cache, which would hide an outage. */
     default KeyProvider uncached() {

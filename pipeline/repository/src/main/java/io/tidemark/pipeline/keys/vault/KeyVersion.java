@@ -2,8 +2,12 @@ package io.tidemark.pipeline.keys.vault;
 
 import io.tidemark.crypto.SecretBytes;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +20,10 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
     private @Nullable SecretBytes key;
     private @Nullable String version;
     private @Nullable String error;
+    private String deletion = "";
     private boolean hasData;
     private boolean hasErrors;
-    private boolean isDeleted;
+
     private boolean isDestroyed;
     private boolean hasKey;
 
@@ -54,7 +59,7 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
                 hasKey = true;
                 take(value);
             }
-            case "data.metadata.deletion_time" -> isDeleted = value.length > 0;
+            case "data.metadata.deletion_time" -> deletion = cut(value);
             case "errors[]" -> {
                 if (error == null) {
                     error = cut(value);
@@ -155,7 +160,16 @@ final class KeyVersion implements AutoCloseable, JsonBytes.Values {
 
     /** Returns whether the version is deleted. It can possibly be undeleted. */
     boolean isDeleted() {
-        return isDeleted;
+        return !deletion.isEmpty();
+    }
+
+    /** Returns when the version was deleted. If the answer has the key, that time is still to come. */
+    Optional<Instant> deletion() {
+        try {
+            return Optional.of(OffsetDateTime.parse(deletion).toInstant());
+        } catch (DateTimeParseException none) {
+            return Optional.empty();
+        }
     }
 
     boolean isDestroyed() {

@@ -17,6 +17,8 @@ import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -69,7 +71,8 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
         this.refusals = new VaultRefusals(name, place);
         this.session = new VaultSession(
                 place,
-                new VaultTransport(place, new VaultExchange(connecting, place, files::schedule), proxy, files, timers),
+                node -> new VaultTransport(
+                        node, new VaultExchange(connecting, node, files::schedule), proxy, files, timers),
                 refusals,
                 files,
                 new TimeLimit(place.deadline(), timers));
@@ -86,6 +89,17 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
     public Mono<FetchedKey> fetch(KeyReference reference) {
         return found(reference)
                 .onErrorResume(VaultKeyProvider::isNotSeen, missing -> underUnescapedName(reference, missing))
+                .onErrorMap(KeysFailed.class, refusals::of);
+    }
+
+    /** The date comes from {@code delete_version_after}, which only a store of version 2 has. */
+    @Override
+    public Mono<Instant> endOf(KeyReference reference) {
+        return Mono.fromCallable(() -> KeyPath.of(place.mount(), reference))
+                .flatMap(path -> session.ask(
+                        token -> VaultRequest.get(place, path, token),
+                        (answer, read, told) -> answer.status() == 200 ? read.deletion() : Optional.<Instant>empty()))
+                .flatMap(Mono::justOrEmpty)
                 .onErrorMap(KeysFailed.class, refusals::of);
     }
 

@@ -1,8 +1,11 @@
 package io.tidemark.pipeline.keys.vault;
 
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param trust a PEM file of certificates; null for those that Java trusts
  * @param deadline of one request, with the time to connect
  * @param dataDirectory of the PostgreSQL server that owns the token file; null for a file of Tidemark's own
+ * @param nodes the addresses to which the server may redirect
  */
 public record VaultPlace(
         URI address,
@@ -23,7 +27,8 @@ public record VaultPlace(
         @Nullable String namespace,
         @Nullable Path trust,
         Duration deadline,
-        @Nullable Path dataDirectory) {
+        @Nullable Path dataDirectory,
+        List<URI> nodes) {
     public VaultPlace(
             URI address,
             String mount,
@@ -31,7 +36,26 @@ public record VaultPlace(
             @Nullable String namespace,
             @Nullable Path trust,
             Duration deadline) {
-        this(address, mount, tokenFile, namespace, trust, deadline, null);
+        this(address, mount, tokenFile, namespace, trust, deadline, null, List.of());
+    }
+
+    /** Returns the same store at the node that a redirect names; empty unless that is one of the known nodes, over TLS. */
+    Optional<VaultPlace> redirectedTo(String location) {
+        try {
+            VaultPlace named = at(new URI(location));
+            return named.address.getHost() == null || !"https".equals(named.address.getScheme())
+                    ? Optional.empty()
+                    : nodes.stream()
+                            .map(this::at)
+                            .filter(node -> node.isTls() && node.authority().equalsIgnoreCase(named.authority()))
+                            .findFirst();
+        } catch (URISyntaxException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private VaultPlace at(URI node) {
+        return new VaultPlace(node, mount, tokenFile, namespace, trust, deadline, dataDirectory, List.of());
     }
 
     String host() {

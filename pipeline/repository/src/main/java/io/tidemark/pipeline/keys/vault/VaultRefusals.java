@@ -62,8 +62,8 @@ final class VaultRefusals {
             return failed(
                     Reason.UNUSABLE,
                     "the answer is a redirect to " + shown(answer.location())
-                            + ", which is not followed: the token is for the configured address only" + said,
-                    "configure the address of the active server, or of a balancer that reaches it");
+                            + ", which is not followed: the token is for the configured addresses only" + said,
+                    "list the https addresses of all nodes in keys.provider.NAME.vault.nodes, or in keys.tde.vault.nodes for a provider of pg_tde. Or use a balancer that reaches the active one");
         }
         return failed(Reason.UNUSABLE, "Vault does not understand the request" + said, null);
     }

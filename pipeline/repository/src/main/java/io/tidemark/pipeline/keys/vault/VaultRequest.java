@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Arrays;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,19 +13,21 @@ import org.jspecify.annotations.Nullable;
  * is overwritten after sending. Copies inside of TLS cannot be overwritten.
  */
 final class VaultRequest implements AutoCloseable {
+    private final Function<VaultPlace, String> heads;
     private final String head;
     private final byte[] token;
     private final byte[] body;
 
-    private VaultRequest(String head, byte[] token, byte[] body) {
-        this.head = head;
+    private VaultRequest(Function<VaultPlace, String> heads, VaultPlace place, byte[] token, byte[] body) {
+        this.heads = heads;
+        this.head = heads.apply(place);
         this.token = token;
         this.body = body;
     }
 
     /** @param token given */
     static VaultRequest get(VaultPlace place, String path, byte[] token) {
-        return new VaultRequest(head("GET", place, path, null), token, new byte[0]);
+        return new VaultRequest(node -> head("GET", node, path, null), place, token, new byte[0]);
     }
 
     /**
@@ -32,7 +35,12 @@ final class VaultRequest implements AutoCloseable {
      * @param body JSON, given
      */
     static VaultRequest post(VaultPlace place, String path, byte[] token, byte[] body) {
-        return new VaultRequest(head("POST", place, path, body.length), token, body);
+        return new VaultRequest(node -> head("POST", node, path, body.length), place, token, body);
+    }
+
+    /** Returns the same request for another node, which is given. */
+    VaultRequest at(VaultPlace node) {
+        return new VaultRequest(heads, node, token.clone(), body.clone());
     }
 
     private static String head(String method, VaultPlace place, String path, @Nullable Integer length) {

@@ -16,15 +16,22 @@ import reactor.core.scheduler.Scheduler;
  * that.
  */
 final class VaultSession {
+    private static final int TEMPORARY_REDIRECT = 307;
+
     private final VaultPlace place;
-    private final VaultTransport transport;
+    private final Function<VaultPlace, VaultTransport> transports;
     private final VaultRefusals refusals;
     private final Scheduler files;
     private final TimeLimit limit;
 
-    VaultSession(VaultPlace place, VaultTransport transport, VaultRefusals refusals, Scheduler files, TimeLimit limit) {
+    VaultSession(
+            VaultPlace place,
+            Function<VaultPlace, VaultTransport> transports,
+            VaultRefusals refusals,
+            Scheduler files,
+            TimeLimit limit) {
         this.place = place;
-        this.transport = transport;
+        this.transports = transports;
         this.refusals = refusals;
         this.files = files;
         this.limit = limit;
@@ -74,7 +81,21 @@ final class VaultSession {
     private <T> Mono<T> asked(byte[] token, Function<byte[], VaultRequest> request, Judgement<T> judgement) {
         return Mono.using(
                 () -> request.apply(token),
-                made -> transport.send(made).map(answer -> judged(answer, made, judgement)),
+                made -> transports.apply(place).send(made).flatMap(answer -> followed(answer, made, judgement)),
+                VaultRequest::close);
+    }
+
+    /** A standby that does not forward requests redirects to the active node. That node's own redirect is not followed. */
+    private <T> Mono<T> followed(VaultAnswer answer, VaultRequest request, Judgement<T> judgement) {
+        String location = answer.status() == TEMPORARY_REDIRECT ? answer.location() : null;
+        VaultPlace node = location == null ? null : place.redirectedTo(location).orElse(null);
+        if (node == null) {
+            return Mono.just(judged(answer, request, judgement));
+        }
+        answer.close();
+        return Mono.using(
+                () -> request.at(node),
+                again -> transports.apply(node).send(again).map(second -> judged(second, again, judgement)),
                 VaultRequest::close);
     }
 

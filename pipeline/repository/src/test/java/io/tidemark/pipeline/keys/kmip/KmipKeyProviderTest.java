@@ -2,6 +2,7 @@ package io.tidemark.pipeline.keys.kmip;
 
 import static io.tidemark.pipeline.keys.Await.one;
 import static io.tidemark.pipeline.keys.kmip.Kms.ALICE;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -27,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -111,6 +113,25 @@ class KmipKeyProviderTest extends KeyProviderContract {
     @Override
     protected void refuse() {
         kms.keys.refuse(Operation.GET, 0x0C, "DENIED");
+    }
+
+    /** Vault's KMIP roles grant each operation by itself, and pg_tde never asks for the versions. */
+    @Test
+    void fetch_roleWithoutDiscoverVersions_givesTheKey() {
+        kms.keys.refuse(Operation.DISCOVER_VERSIONS, 0x0C, "permission denied");
+
+        try (FetchedKey found = requireNonNull(provider().fetch(KEY).block())) {
+            assertThat(found.id()).isEqualTo(id);
+        }
+    }
+
+    @Test
+    void endOf_keyWithADeactivationDate_isThatDate() {
+        assertThat(provider().endOf(KEY).blockOptional()).isEmpty();
+
+        kms.keys.deactivateAt(id, Instant.parse("2099-01-01T00:00:00Z"));
+
+        assertThat(provider().endOf(KEY).block()).isEqualTo("2099-01-01T00:00:00Z");
     }
 
     @Override

@@ -23,11 +23,13 @@ import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.testing.Tinyproxy;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,61 @@ class VaultTlsTest {
             assertThat(key.bytes().copy(KeyAccess.insecure())).isEqualTo(new byte[32]);
             key.close();
         }
+    }
+
+    @Test
+    void fetch_fromAStandby_followsItsRedirect_onlyToAConfiguredNode_andOverTls() {
+        try (ScriptedVault standby = new ScriptedVault(authority.server(authority.issue("vault", "localhost")));
+                ScriptedVault active = new ScriptedVault(authority.server(authority.issue("vault", "localhost")))) {
+            active.put("tidemark-prod", new byte[32]);
+            String node = "https://localhost:" + active.port();
+
+            redirect(standby, node);
+            assertThatThrownBy(() -> one(withNodes(standby, "https://localhost:" + standby.port())
+                            .fetch(KEY)))
+                    .hasMessageContaining("is not followed");
+            redirect(standby, node.replace("https", "http"));
+            assertThatThrownBy(() -> one(withNodes(standby, node).fetch(KEY))).hasMessageContaining("is not followed");
+            assertThat(active.connections()).isZero();
+
+            redirect(standby, node);
+            one(withNodes(standby, node).fetch(KEY)).close();
+            assertThat(active.requests())
+                    .singleElement()
+                    .asString()
+                    .startsWith("GET /v1/secret/data/tidemark-prod ")
+                    .contains("Host: localhost:" + active.port());
+
+            redirect(active, node);
+            assertThatThrownBy(() -> one(withNodes(standby, node).fetch(KEY))).hasMessageContaining("is not followed");
+        }
+    }
+
+    private static void redirect(ScriptedVault from, String to) {
+        from.play((request, raw) -> ("HTTP/1.1 307 Temporary Redirect\r\nLocation: " + to
+                        + "/v1/other\r\nContent-Length: 0\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private VaultKeyProvider withNodes(ScriptedVault vault, String node) {
+        KeyFiles token = new KeyFiles(directory.resolve("token"));
+        token.write("s.first\n");
+        VaultPlace place = new VaultPlace(
+                URI.create("https://localhost:" + vault.port()),
+                "secret",
+                token.path(),
+                null,
+                trust(authority),
+                Duration.ofSeconds(20),
+                null,
+                List.of(URI.create(node)));
+        return new VaultKeyProvider(
+                "under-test",
+                place,
+                LOOPS::connecting,
+                Schedulers.boundedElastic(),
+                Schedulers.parallel(),
+                new SecureRandom());
     }
 
     @Test

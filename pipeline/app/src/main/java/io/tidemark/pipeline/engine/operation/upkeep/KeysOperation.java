@@ -1,14 +1,17 @@
 package io.tidemark.pipeline.engine.operation.upkeep;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.check.host.KeyEnd;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.ClusterHints;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
@@ -26,6 +29,10 @@ import io.tidemark.pipeline.maintenance.keyset.KeysetRotation;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
+import io.tidemark.pipeline.tde.TdeDirectory;
+import io.tidemark.pipeline.tde.TdeFiles;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +44,19 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     public List<KeysetStatus> status() {
         KeysetAccess access = site.keysets(cluster);
         return roots().stream().map(root -> KeysetStatus.of(access, root)).toList();
+    }
+
+    /** Returns the dates at which key servers take away the repository keys, and the principal keys of a server on this host. */
+    public List<KeyEnd> ends() {
+        List<KeyEnd> ends = new ArrayList<>(KeyEnd.ofRepository(site.keys()));
+        Path data = cluster.dataDirectory();
+        if (data != null) {
+            awaitOptional(new TdeDirectory(data, site.files())
+                            .read(TdeFiles.Scope.WAL)
+                            .onErrorComplete(TidemarkException.class))
+                    .ifPresent(files -> ends.addAll(KeyEnd.ofPgTde(files, site.principalKeys(cluster, data))));
+        }
+        return ends;
     }
 
     /** Tells for each repository, as soon as it is known, whether the configured recipients can open its current generation. */
