@@ -74,6 +74,26 @@ void listen_for_deliveries(void);
 /* Waits until a page is here. The caller holds the file's lock, which is released meanwhile. Returns 0 or an errno. */
 int wait_for_page(struct deferred *file, uint32_t page, pid_t reader);
 
+/* handles.c */
+/* A file or a directory that a process has opened through the mount. */
+struct handle {
+    /* -1 if the file is opened anew for each call. The next three fields say how. */
+    int descriptor;
+    char *path;
+    int flags;
+    ino_t inode;
+    /* NULL for an ordinary file, and for a directory. */
+    struct deferred *file;
+    bool is_root;
+};
+/* Returns NULL, and sets errno, if the file cannot be opened. */
+struct handle *open_handle(const char *path, int flags, mode_t mode);
+void close_handle(struct handle *handle);
+/* Returns a descriptor for one call, or -1 with errno. */
+int borrow(const struct handle *handle);
+/* Ends that call. Returns its result, or the negative errno. */
+int give_back(const struct handle *handle, int descriptor, long returned);
+
 /* operations.c */
 extern const struct fuse_operations operations;
 

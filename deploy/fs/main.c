@@ -116,9 +116,24 @@ static void sync_directory(const char *path)
     close(directory);
 }
 
+static bool is_own_link(const char *path)
+{
+    static const char own[] = "tidemark.filling/mount/base";
+    char target[sizeof own];
+    return readlink(path, target, sizeof target) == sizeof own - 1 && memcmp(target, own, sizeof own - 1) == 0;
+}
+
+/* pg_rewind copies this directory to another server, whose own files are newer than these. */
+static void require_own_link(void)
+{
+    if (!is_own_link("../base"))
+        die("base is not the link of this filling, so its server and its files are left alone");
+}
+
 /* Puts the real directory in the place of the link, in one step. Files that are open go on through this process. */
 static void exchange(void)
 {
+    require_own_link();
     if (renameat2(AT_FDCWD, "base", AT_FDCWD, "../base", RENAME_EXCHANGE) != 0)
         die("cannot put the filled directory in its place: %s", strerror(errno));
     sync_directory("..");
@@ -231,11 +246,12 @@ static int serve(char *name, char **program)
     sigaddset(&signals, SIGTERM);
     sigaddset(&signals, SIGINT);
     pthread_sigmask(SIG_BLOCK, &signals, NULL);
-    /* This process has a descriptor for each file that any session has open. */
+    /* Files that this process keeps open are a little faster to use. */
     if (getrlimit(RLIMIT_NOFILE, &descriptors) == 0)
         setrlimit(RLIMIT_NOFILE, &(struct rlimit){descriptors.rlim_max, descriptors.rlim_max});
 
     take_lock();
+    require_own_link();
     /* A file system that has died has lost the pages that were not synced. A server that went on would never replay them. */
     if (stop_server())
         report("PostgreSQL was running without its files, and is stopped in immediate mode");
@@ -278,6 +294,9 @@ int main(int count, char **words)
         return error == 0 ? 0 : NOT_SUPPORTED;
     }
     if (count == 2 && strcmp(words[1], "stop-server") == 0) {
+        /* A copy is also discarded after the exchange, and after its files were removed. */
+        if (!is_own_link("base") && access("../base", F_OK) == 0)
+            require_own_link();
         stop_server();
         return 0;
     }

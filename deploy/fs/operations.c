@@ -10,13 +10,6 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-struct handle {
-    int descriptor;
-    /* NULL for an ordinary file, and for a directory. */
-    struct deferred *file;
-    bool is_root;
-};
-
 static struct handle *handle_of(const struct fuse_file_info *info)
 {
     return (struct handle *)(uintptr_t)info->fh;
@@ -61,20 +54,27 @@ static int read_bytes(const char *path, char *into, size_t length, off_t at, str
         if (error != 0)
             return -error;
     }
-    return result_of(pread(handle_of(info)->descriptor, into, length, at));
+    int descriptor = borrow(handle_of(info));
+    return give_back(handle_of(info), descriptor, descriptor < 0 ? -1 : pread(descriptor, into, length, at));
+}
+
+static int write_to(const struct handle *handle, const char *from, size_t length, off_t at)
+{
+    int descriptor = borrow(handle);
+    return give_back(handle, descriptor, descriptor < 0 ? -1 : pwrite(descriptor, from, length, at));
 }
 
 static int write_bytes(const char *path, const char *from, size_t length, off_t at, struct fuse_file_info *info)
 {
     struct deferred *file = handle_of(info)->file;
     if (file == NULL)
-        return result_of(pwrite(handle_of(info)->descriptor, from, length, at));
+        return write_to(handle_of(info), from, length, at);
     pthread_mutex_lock(&file->lock);
     int result = -wait_for_page_around(file, at);
     if (result == 0)
         result = -wait_for_page_around(file, at + (off_t)length);
     if (result == 0)
-        result = result_of(pwrite(handle_of(info)->descriptor, from, length, at));
+        result = write_to(handle_of(info), from, length, at);
     if (result > 0) {
         mark_here(file, (uint64_t)at / page_bytes, (uint64_t)(at + result) / page_bytes);
         /* A full disk has cut the write within a missing page. A delivery would overwrite these bytes, so they do not count. */
@@ -103,13 +103,14 @@ static int cut(int descriptor, struct deferred *file, off_t size)
 
 static int truncate_file(const char *path, off_t size, struct fuse_file_info *info)
 {
-    if (info != NULL)
-        return cut(handle_of(info)->descriptor, handle_of(info)->file, size);
-    int descriptor = openat(files_directory, real(path), O_WRONLY | O_CLOEXEC);
+    int descriptor = info != NULL ? borrow(handle_of(info)) : openat(files_directory, real(path), O_WRONLY | O_CLOEXEC);
     if (descriptor < 0)
         return -errno;
-    int result = cut(descriptor, find_deferred(real(path)), size);
-    close(descriptor);
+    int result = cut(descriptor, info != NULL ? handle_of(info)->file : find_deferred(real(path)), size);
+    if (info != NULL)
+        give_back(handle_of(info), descriptor, 0);
+    else
+        close(descriptor);
     return result;
 }
 
@@ -124,23 +125,21 @@ static int sync_file(const char *path, int data_only, struct fuse_file_info *inf
     const struct handle *handle = handle_of(info);
     if (handle->file != NULL)
         save_file(handle->file);
-    return result_of(data_only ? fdatasync(handle->descriptor) : fsync(handle->descriptor));
+    int descriptor = borrow(handle);
+    /* A file that was removed has nothing to lose. */
+    if (descriptor < 0)
+        return errno == ENOENT ? 0 : -errno;
+    return give_back(handle, descriptor, data_only ? fdatasync(descriptor) : fsync(descriptor));
 }
 
 static int create_file(const char *path, mode_t mode, struct fuse_file_info *info)
 {
     /* The kernel gives each write its position, and cuts a file with a call of its own. */
     int flags = info->flags & ~(O_APPEND | O_DIRECT | O_TRUNC);
-    struct handle *handle = malloc(sizeof *handle);
+    struct handle *handle = open_handle(real(path), flags, mode);
     if (handle == NULL)
-        return -ENOMEM;
-    *handle = (struct handle){openat(files_directory, real(path), flags | O_CLOEXEC, mode), NULL, strcmp(path, "/") == 0};
-    if (handle->descriptor < 0) {
-        int error = errno;
-        free(handle);
-        return -error;
-    }
-    handle->file = find_deferred(real(path));
+        return -errno;
+    handle->is_root = strcmp(path, "/") == 0;
     info->fh = (uintptr_t)handle;
     return 0;
 }
@@ -152,15 +151,19 @@ static int open_entry(const char *path, struct fuse_file_info *info)
 
 static int release(const char *path, struct fuse_file_info *info)
 {
-    close(handle_of(info)->descriptor);
-    free(handle_of(info));
+    close_handle(handle_of(info));
     return 0;
 }
 
 static int attributes(const char *path, struct stat *status, struct fuse_file_info *info)
 {
-    int result = result_of(info != NULL ? fstat(handle_of(info)->descriptor, status)
-                                        : fstatat(files_directory, real(path), status, AT_SYMLINK_NOFOLLOW));
+    int result;
+    if (info == NULL) {
+        result = result_of(fstatat(files_directory, real(path), status, AT_SYMLINK_NOFOLLOW));
+    } else {
+        int descriptor = borrow(handle_of(info));
+        result = give_back(handle_of(info), descriptor, descriptor < 0 ? -1 : fstat(descriptor, status));
+    }
     /* tar takes a file without blocks for zeros, and does not read it. */
     if (result == 0)
         status->st_blocks = (status->st_size + 511) / 512;
@@ -214,7 +217,10 @@ static int move(const char *from, const char *to, unsigned flags)
 /* Other modes would change pages without the map. */
 static int allocate(const char *path, int mode, off_t at, off_t length, struct fuse_file_info *info)
 {
-    return mode != 0 ? -EOPNOTSUPP : result_of(fallocate(handle_of(info)->descriptor, 0, at, length));
+    if (mode != 0)
+        return -EOPNOTSUPP;
+    int descriptor = borrow(handle_of(info));
+    return give_back(handle_of(info), descriptor, descriptor < 0 ? -1 : fallocate(descriptor, 0, at, length));
 }
 
 static int space(const char *path, struct statvfs *status)

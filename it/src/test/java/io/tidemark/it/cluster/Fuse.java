@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,6 +113,25 @@ public final class Fuse implements AutoCloseable {
                 StandardOpenOption.SYNC);
         cluster.programs().account().give(changed);
         Files.move(changed, record, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /**
+     * Gives another data directory the {@code tidemark.filling} that {@code pg_rewind} makes. That program would also read all pages through the
+     * mount, which ends the filling.
+     */
+    public void copyFilling(Path from, Path to) {
+        String script = "mkdir -m 700 \"$0\" && cp -r base filling.json keys list map \"$0\" && cd \"$0\""
+                + " && mkdir mount && cp -r base mount && touch lock socket unfinished";
+        Programs.Outcome copied = cluster.programs()
+                .run(
+                        List.of(
+                                "sh",
+                                "-c",
+                                script,
+                                to.resolve(FillingDirectory.NAME).toString()),
+                        from.resolve(FillingDirectory.NAME),
+                        Duration.ofMinutes(1));
+        assertThat(copied.exit()).as(copied.said()).isZero();
     }
 
     /** Returns the process of {@code tidemark-fs} that serves a data directory. */

@@ -24,12 +24,22 @@ public final class PausedBackup implements AutoCloseable {
     private final String sender;
 
     public PausedBackup(Cluster cluster, PostgresServer server) throws SQLException {
+        this(server, cluster.startBackup(server, "--read=connection", "--max-rate=8MiB"));
+    }
+
+    /** @param backup any program that takes a base backup at that rate */
+    public PausedBackup(PostgresServer server, Programs.Running backup) throws SQLException {
         this.server = server;
-        this.backup = cluster.startBackup(server, "--read=connection", "--max-rate=8MiB");
+        this.backup = backup;
         try (Connection session = server.connect()) {
             Cluster.await(session, "SELECT count(*) = 1 FROM pg_stat_progress_basebackup", "the backup has begun");
             this.sender = Cluster.text(session, "SELECT pid FROM pg_stat_progress_basebackup");
         }
+    }
+
+    /** Returns the number of the server's process that sends the files. */
+    public String sender() {
+        return sender;
     }
 
     /** Returns when the server has the file open. */

@@ -83,6 +83,7 @@ final class Fillings {
                 words(copy, target, "--no-fill"), target, List.of(copy.dataDirectory()), restores::elsewhere)) {
             target = Target.latest(history);
         }
+        strayFilling(copy);
         execute(copy, "CREATE SCHEMA own; CREATE TABLE own.marks (n integer)");
         int rounds = suffer(copy, () -> {
             execute(copy, "INSERT INTO own.marks VALUES (1)");
@@ -99,6 +100,23 @@ final class Fillings {
         restores.compared(copy, target, null);
         production.destroy(copy);
         history.restart();
+    }
+
+    /** Production gets the filling of the copy, as from {@code pg_rewind}. Its later rows show whether stale files have taken the place of its own. */
+    private void strayFilling(PostgresServer copy) throws Exception {
+        String data = production.data().toString();
+        history.note("production gets a stray filling");
+        fuse.copyFilling(copy.dataDirectory(), production.data());
+        history.restart();
+        Writes.rows(history);
+        history.must(List.of("filling", "--continue", "--fill", "--wait", data));
+        assertThat(production.server().isRunning()).as("production runs").isTrue();
+        Backups.online(history);
+        history.must(List.of("filling", "--remove-stray", data));
+        assertThat(history.must(List.of("filling", "--claims")).output())
+                .contains(copy.dataDirectory().toRealPath().toString());
+        production.stop();
+        disk.sync();
     }
 
     /** Kills a restore when it has begun to write. The next one goes on in the same directory, unless this one was too quick. */

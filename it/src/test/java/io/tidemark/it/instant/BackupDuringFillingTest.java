@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -42,9 +43,13 @@ final class BackupDuringFillingTest {
                 backup.pauseIn(large);
                 production.filling("--reconfigure");
                 Fuse.killFiller(production.data());
-                production.finish();
+                production.filling("--fill");
+                awaitEndOrGuard(production, backup);
+                // Tidemark 1.3.0 removes the guard at once.
+                Files.delete(production.own("unfinished"));
                 outcome = backup.finish();
             }
+            production.finish();
 
             assertThat(outcome.exit()).as(outcome.said()).isEqualTo(4);
             assertThat(outcome.said()).contains("lacks base");
@@ -61,6 +66,61 @@ final class BackupDuringFillingTest {
             Shop.requireTransfers(later, 25);
             cluster.backup(production.server(), "--read=connection");
         }
+    }
+
+    @Test
+    void pgBasebackup_thatSpansTheEndOfTheFilling_fails(TestEnvironment environment) throws Exception {
+        assumeTrue(Fuse.isPossible(), "needs: FUSE");
+        try (Cluster cluster = Cluster.of(environment);
+                Fuse fuse = new Fuse(cluster)) {
+            Instance production = beingFilled(cluster, fuse);
+            Path large = largeFileAfterBase(cluster, production.data());
+            Path second = cluster.directory().resolve("second");
+            List<String> command = List.of(
+                    cluster.clients().resolve("pg_basebackup").toString(),
+                    "--dbname=" + cluster.connection(production.server()),
+                    "--pgdata=" + second,
+                    "--checkpoint=fast",
+                    "--max-rate=8M",
+                    "--wal-method=none",
+                    "--no-sync",
+                    "--no-verify-checksums");
+
+            Programs.Outcome outcome;
+            try (PausedBackup backup =
+                    new PausedBackup(production.server(), cluster.programs().start(command, cluster.directory()))) {
+                backup.pauseIn(large);
+                production.filling("--reconfigure");
+                Fuse.killFiller(production.data());
+                production.filling("--fill");
+                awaitEndOrGuard(production, backup);
+                // The clean-up after a crash of the file system keeps the guard too.
+                if (Fuse.fileSystem(production.data()).isPresent()) {
+                    Fuse.killFiller(production.data());
+                    Fuse.killFileSystem(production.server());
+                }
+                production.filling("--continue");
+                outcome = backup.finish();
+            }
+
+            assertThat(outcome.exit()).as(outcome.said()).isNotZero();
+            assertThat(outcome.said()).contains("tidemark.filling/unfinished");
+            production.finish();
+            assertThat(fuse.run("filling", "--claims")).contains("no filling claims");
+            Programs.Outcome again = cluster.programs().run(command, cluster.directory(), Duration.ofMinutes(3));
+            assertThat(again.exit()).as(again.said()).isZero();
+            assertThat(second.resolve("base/1")).isDirectory();
+        }
+    }
+
+    /** Returns when the filling has ended, or has detached its mount and says that it waits for the backup. */
+    private static void awaitEndOrGuard(Instance production, PausedBackup backup) {
+        Cluster.await(
+                production.server(),
+                () -> !Files.exists(production.own(""))
+                        || Files.isSymbolicLink(production.own("mount/base"))
+                                && production.filling().contains("process " + backup.sender()),
+                "all pages are here");
     }
 
     private static Instance beingFilled(Cluster cluster, Fuse fuse) throws Exception {

@@ -90,7 +90,8 @@ record Instance(Cluster cluster, Fuse fuse, PostgresServer server) {
     void finish(String... options) throws IOException {
         assertThat(filling(Stream.concat(Stream.of("--fill", "--wait"), Stream.of(options))
                         .toArray(String[]::new)))
-                .contains("is an ordinary data directory");
+                .containsAnyOf("is an ordinary data directory", "backups can be taken");
+        assertThat(status().state()).isEqualTo(FillingStatus.State.FINISHED);
         assertThat(Files.isDirectory(data().resolve("base"), LinkOption.NOFOLLOW_LINKS))
                 .isTrue();
         assertThat(data().resolve(FillingDirectory.NAME)).doesNotExist();

@@ -114,8 +114,12 @@ final class FindingsTest {
                                 PromotionFiles.Stage.REQUESTED, Instant.EPOCH, Instant.EPOCH, Lsn.INVALID));
             }
             // The record of this filling is lost, and nothing is mounted.
-            case FILLING_UNFINISHED, FILLING_STUCK ->
-                Files.createDirectories(cluster.data.resolve(FillingDirectory.NAME + "/base"));
+            case FILLING_UNFINISHED, FILLING_STUCK -> {
+                Path filling = Files.createDirectory(cluster.data.resolve(FillingDirectory.NAME));
+                Files.move(cluster.data.resolve("base"), filling.resolve("base"));
+                Files.createSymbolicLink(cluster.data.resolve("base"), Path.of(FillingDirectory.NAME, "mount/base"));
+            }
+            case FILLING_STRAY -> Files.createDirectories(cluster.data.resolve(FillingDirectory.NAME + "/base"));
             case PG_WAL_UNREADABLE -> ScratchDirectory.delete(status(""));
             case KEY_UNAVAILABLE -> cluster.loseKeyRing();
             case WAL_UNENCRYPTED -> cluster.withWalRangesOn(2);

@@ -15,6 +15,7 @@ public enum Concern {
     FILLING_UNFINISHED(
             "filling", Seen.BY_ALL, "an instant recovery is not filled yet, and no backup can be taken", "filling"),
     FILLING_STUCK("filling", Seen.BY_ALL, "the filling of an instant recovery cannot go on", "filling"),
+    FILLING_STRAY("filling", Seen.BY_ALL, "the data directory has a copy of another one's filling", "filling"),
     PG_WAL_UNREADABLE("pg_wal", Seen.BY_SERVICE, "pg_wal cannot be read", "daemon status"),
     SLOT_FILLS_WAL("slots", Seen.BY_ALL, "a replication slot can fill pg_wal", "check"),
     RECEIVER_STOPPED("slots", Seen.BY_ASKING, "WAL is not streamed", "check"),

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.event;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Receives the progress of a long run, in bytes of the cluster before compression. Called often and from any thread; never
  * blocks.
@@ -24,6 +26,9 @@ public interface Progress {
     default void advance(long bytes, long steps) {
         advance(bytes);
     }
+
+    /** Says why the work does not get on; null if nothing is known to hold it up. */
+    default void waitsFor(@Nullable String cause) {}
 
     /** Returns a receiver that ignores everything. */
     static Progress silent() {

@@ -3,7 +3,9 @@ package io.tidemark.pipeline.filling;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.Busy;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.stage.DurableFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -18,9 +20,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -40,6 +47,7 @@ public record FillingDirectory(Path dataDirectory) {
     private static final String TROUBLE = "trouble.json";
     private static final String LOCK = "lock";
     private static final String MOUNT = "mount";
+    private static final Path LINK = Path.of(NAME, MOUNT, BASE.name());
     /** Nobody may read this file, so that pg_basebackup fails instead of leaving {@code base} out. */
     private static final String UNREADABLE = "unfinished";
 
@@ -68,15 +76,98 @@ public record FillingDirectory(Path dataDirectory) {
         return Files.exists(path(), LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Returns whether {@code base} is this filling's link. Only then may the filling stop the server, or put its own files in that place. */
+    public boolean isDiverted() {
+        return isLink(BASE.under(dataDirectory));
+    }
+
+    /** Returns whether the file system has exchanged the link and the real {@code base}. Until the clean-up, the link is in this directory. */
+    public boolean isExchanged() {
+        return isLink(BASE.under(path()));
+    }
+
+    private static boolean isLink(Path path) {
+        try {
+            return Files.readSymbolicLink(path).equals(LINK);
+        } catch (IOException isSomethingElse) {
+            return false;
+        }
+    }
+
     /** Returns whether the real {@code base} is in its place again. */
     public boolean isFilled() {
-        return Files.isDirectory(BASE.under(dataDirectory), LinkOption.NOFOLLOW_LINKS)
-                && !Files.isDirectory(BASE.under(path()), LinkOption.NOFOLLOW_LINKS);
+        return Files.isDirectory(BASE.under(dataDirectory), LinkOption.NOFOLLOW_LINKS) && !hasFiles();
+    }
+
+    /**
+     * Returns whether this directory is a copy of another data directory's filling. {@code pg_rewind} follows links, so it brings a complete
+     * {@code base}, and stale files here.
+     */
+    public boolean isStray() {
+        // The link is read first: once it is gone, the exchange has taken this filling's own files away too.
+        return !isDiverted() && hasDatabases() && hasFiles() && !hasSwappedStaleFiles();
+    }
+
+    /** Somebody may also have replaced the link by an empty directory. Then the only files are those here. */
+    private boolean hasDatabases() {
+        try (Stream<Path> databases = Files.list(BASE.under(dataDirectory))) {
+            return databases.anyMatch(database -> Files.exists(database.resolve("PG_VERSION")));
+        } catch (IOException isNoDirectory) {
+            return false;
+        }
+    }
+
+    /** Tidemark 1.3.0 has mounted a stray filling, which leaves a real socket, and has filled it. The server's newer files are here then. */
+    private boolean hasSwappedStaleFiles() {
+        try {
+            return Files.isDirectory(BASE.under(path()), LinkOption.NOFOLLOW_LINKS)
+                    && Files.readAttributes(path().resolve("socket"), BasicFileAttributes.class)
+                            .isOther()
+                    && map().isComplete(path());
+        } catch (IOException neverMountedHere) {
+            return false;
+        }
+    }
+
+    /** A copy that was made just after the exchange has files only where the mount was. The own mount is never asked, because it may hang. */
+    private boolean hasFiles() {
+        return Files.isDirectory(BASE.under(path()), LinkOption.NOFOLLOW_LINKS)
+                || !isExchanged() && Files.isDirectory(BASE.under(mountPoint()), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Returns whether backups have to wait for this filling. */
+    public boolean isUnfinished() {
+        return exists() && !isStray();
+    }
+
+    public void requireNotStray() {
+        if (isStray()) {
+            throw new RefusedForSafety(
+                    "'" + path() + "' was copied from another data directory, and this one does not need it",
+                    ShownCommand.of("filling", "--remove-stray", dataDirectory) + " removes it, and nothing else");
+        }
+    }
+
+    /** Returns what is wrong with an unfinished filling that does not have its link; empty if nothing is. */
+    public Optional<String> withoutLink() {
+        Path base = BASE.under(dataDirectory);
+        if (isDiverted() || isFilled() || !isUnfinished()) {
+            return Optional.empty();
+        }
+        if (hasDatabases() && hasSwappedStaleFiles()) {
+            return Optional.of(
+                    "'" + base + "' has stale files, which Tidemark 1.3.0 has swapped in from the copy of another "
+                            + "directory's filling. Stop the server, and restore it to a time before that, which "
+                            + log() + " shows");
+        }
+        return Optional.of("'" + base + "' is no longer the link to the filling's files. "
+                + (Files.exists(base, LinkOption.NOFOLLOW_LINKS) ? "Move it away, and make" : "Make")
+                + " the link again: ln -s " + LINK + " " + ShellWord.of(base));
     }
 
     /** Refuses a backup, which would miss {@code base} or have zeros in place of missing pages. */
     public void requireEndedForBackup() {
-        if (exists()) {
+        if (isUnfinished()) {
             throw new Busy(
                     "no backup is taken: the instant recovery in '" + dataDirectory + "' is not filled yet",
                     "take it after " + ShownCommand.of("filling", "--wait", dataDirectory)
@@ -105,7 +196,7 @@ public record FillingDirectory(Path dataDirectory) {
         // directory.
         write(BASE.under(mountPoint()), out -> {});
         Files.move(BASE.under(dataDirectory), BASE.under(path()), StandardCopyOption.ATOMIC_MOVE);
-        Files.createSymbolicLink(BASE.under(dataDirectory), Path.of(NAME, MOUNT, BASE.name()));
+        Files.createSymbolicLink(BASE.under(dataDirectory), LINK);
         DurableFile.syncDirectoryOf(BASE.under(path()));
         DurableFile.syncDirectoryOf(path());
     }
@@ -141,22 +232,34 @@ public record FillingDirectory(Path dataDirectory) {
         DurableFile.syncDirectoryOf(path());
     }
 
+    public Path recordFile() {
+        return path().resolve(RECORD);
+    }
+
     public boolean hasRecord() {
-        return Files.exists(path().resolve(RECORD));
+        return Files.exists(recordFile());
+    }
+
+    /** Returns when pages have last arrived, or the filling was last mounted or changed. */
+    Instant lastChange() throws IOException {
+        List<Instant> times = new ArrayList<>();
+        for (String name : List.of(PageMap.MAP, LOCK, RECORD)) {
+            times.add(Files.getLastModifiedTime(path().resolve(name)).toInstant());
+        }
+        return Collections.max(times);
     }
 
     public FillingRecord record() throws IOException {
         try {
-            return FillingRecord.read(Files.readAllBytes(path().resolve(RECORD)));
+            return FillingRecord.read(Files.readAllBytes(recordFile()));
         } catch (IllegalArgumentException damaged) {
             throw new IntegrityFailed(
-                    "'" + path().resolve(RECORD) + "' is damaged, or of a later version: " + damaged.getMessage(),
-                    damaged);
+                    "'" + recordFile() + "' is damaged, or of a later version: " + damaged.getMessage(), damaged);
         }
     }
 
     public void save(FillingRecord record) throws IOException {
-        write(path().resolve(RECORD), out -> out.write(record.write()));
+        write(recordFile(), out -> out.write(record.write()));
     }
 
     public PageMap map() throws IOException {

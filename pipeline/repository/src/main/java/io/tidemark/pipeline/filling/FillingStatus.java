@@ -4,13 +4,16 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,12 +44,19 @@ public record FillingStatus(
         /** Nothing is mounted, so the server cannot run. */
         STOPPED("stopped"),
         /** All pages are here, and only the claim and the filling's own files are left. */
-        ENDING("ending");
+        ENDING("ending"),
+        /** The data directory is an ordinary one, and has a copy of another one's filling. */
+        STRAY("stray");
 
         private final String word;
 
         State(String word) {
             this.word = word;
+        }
+
+        /** Returns whether the data directory has all its files, and backups can be taken. */
+        public boolean hasEnded() {
+            return this == FINISHED || this == STRAY;
         }
 
         @Override
@@ -62,8 +72,19 @@ public record FillingStatus(
     /** Blocks. */
     public static FillingStatus of(Path dataDirectory) {
         FillingDirectory filling = new FillingDirectory(dataDirectory);
+        if (filling.isStray()) {
+            return new FillingStatus(dataDirectory, State.STRAY, null, null, 0, 0, null, List.of());
+        }
         if (filling.exists() && Files.notExists(dataDirectory.resolve(PgControl.PATH))) {
-            return stopped(dataDirectory, "its restore has not ended; if it was interrupted, run it again");
+            return stopped(
+                    dataDirectory,
+                    "it has no " + PgControl.PATH
+                            + ". If its restore was interrupted, run that again. If you have removed the copy, "
+                            + ShownCommand.of("filling", "--discard", dataDirectory) + " removes the rest");
+        }
+        Optional<String> withoutLink = filling.withoutLink();
+        if (withoutLink.isPresent()) {
+            return stopped(dataDirectory, withoutLink.get());
         }
         try {
             return filling.exists() && !filling.isFilled() ? unfinished(filling) : filled(filling);
@@ -77,16 +98,6 @@ public record FillingStatus(
 
     private static FillingStatus stopped(Path dataDirectory, String why) {
         return new FillingStatus(dataDirectory, State.STOPPED, null, null, 0, 0, why, List.of());
-    }
-
-    /** A filler that cannot even start leaves no word of its own. */
-    private static @Nullable String problem(FillingDirectory filling, FillingTrouble trouble, long process) {
-        boolean hasNoFiller = FillingDirectory.fileSystem(process)
-                .filter(found -> found.children().findAny().isEmpty())
-                .isPresent();
-        return trouble.problem() == null && hasNoFiller
-                ? "the process that fetches them does not run: see " + filling.log()
-                : trouble.problem();
     }
 
     private static FillingStatus filled(FillingDirectory filling) {
@@ -116,6 +127,9 @@ public record FillingStatus(
         });
         OptionalLong process = filling.process();
         State running = record.mode() == FillingRecord.Mode.ALL ? State.FILLING : State.ON_DEMAND;
+        FillingStall.Expected expected = running == State.ON_DEMAND
+                ? FillingStall.Expected.ONLY_WHAT_IS_READ
+                : damaged.isEmpty() ? FillingStall.Expected.ALL_PAGES : FillingStall.Expected.NOTHING;
         return new FillingStatus(
                 filling.dataDirectory(),
                 process.isPresent() ? running : State.STOPPED,
@@ -123,7 +137,13 @@ public record FillingStatus(
                 record.started(),
                 map.bytes(),
                 missing.get() * map.pageBytes(),
-                process.isPresent() ? problem(filling, trouble, process.getAsLong()) : null,
+                process.isPresent()
+                        ? FillingStall.cause(
+                                filling,
+                                process.getAsLong(),
+                                expected,
+                                Clock.systemUTC().instant())
+                        : null,
                 damaged);
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 
@@ -88,6 +89,12 @@ public record PageMap(int pageBytes, List<Deferred> files) {
             files.add(new Deferred(line.substring(blank + 1), Integer.parseInt(line.substring(0, blank))));
         }
         return new PageMap(Integer.parseInt(lines.get(0).split(" ", -1)[3]), files);
+    }
+
+    boolean isComplete(Path directory) throws IOException {
+        AtomicLong missing = new AtomicLong();
+        forEach(directory, (file, here) -> missing.addAndGet(file.pages() - here.cardinality()));
+        return missing.get() == 0;
     }
 
     /** Passes each file to the reader, with the pages that are here. The saved map lags up to a second behind. */

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.engine.operation.filling.FillingClaims;
 import io.tidemark.pipeline.engine.operation.filling.FillingOperation;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.filling.DirectoryUsers;
 import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingRecord;
 import io.tidemark.pipeline.filling.FillingStatus;
@@ -79,6 +80,11 @@ public final class FillingCommand implements Verb {
             description = "Stop the server of a copy, remove its data directory, and release its backup.")
     boolean discards;
 
+    @Option(
+            names = "--remove-stray",
+            description = "Remove a tidemark.filling that pg_rewind has copied from another data directory.")
+    boolean removesStray;
+
     @Option(names = "--claims", description = "List the backups that fillings on any host keep from expiry.")
     boolean claims;
 
@@ -98,9 +104,15 @@ public final class FillingCommand implements Verb {
     @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
-    /** What {@code --json} prints of a data directory. */
+    /**
+     * What {@code --json} prints of a data directory.
+     *
+     * @param processes those that still copy a directory in the state {@code ending}, or still use the mount of a {@code finished} one
+     */
     record Result(
-            @Json.Inline FillingStatus status, @Message List<String> notes) {}
+            @Json.Inline FillingStatus status,
+            List<DirectoryUsers.User> processes,
+            @Message List<String> notes) {}
 
     record Discarded(Path directory, @Message List<String> notes) {}
 
@@ -117,13 +129,13 @@ public final class FillingCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        if (Stream.of(waits || resumes || fills || reconfigures, discards, claims, release != null)
+        if (Stream.of(waits || resumes || fills || reconfigures, discards, removesStray, claims, release != null)
                                 .filter(given -> given)
                                 .count()
                         > 1
                 || (directory != null && (claims || release != null))) {
             throw new UsageError(
-                    "--discard, --claims and --release each stand alone, and the last two take no directory");
+                    "--discard, --remove-stray, --claims and --release each stand alone, and the last two take no directory");
         }
         if (claims || release != null) {
             FillingClaims all = FillingClaims.of(context.site(), context.cluster(), List.of());
@@ -186,6 +198,9 @@ public final class FillingCommand implements Verb {
 
     private void follow(CommandContext context, FillingOperation filling) {
         List<String> notes = new ArrayList<>();
+        if (removesStray) {
+            filling.removeStray();
+        }
         if (fills) {
             filling.fillAll();
         }
@@ -208,13 +223,18 @@ public final class FillingCommand implements Verb {
         }
         if (waits) {
             ProgressLine progress = new ProgressLine("filling", context.console(), context.clock(), context.files());
+            // What was filled before this command says nothing about the pace.
+            FillingStatus before = filling.status();
+            long filled = before.bytes() - before.missingBytes();
+            progress.advance(filled, 0);
             progress.shownDuring(() -> {
-                filling.awaitEnd(progress);
+                filling.awaitEnd(progress, filled);
                 return true;
             });
         }
         FillingStatus status = filling.status();
-        print(context, new Result(status, notes), FillingText.lines(status), notes);
+        List<DirectoryUsers.User> users = filling.users(status);
+        print(context, new Result(status, users, notes), FillingText.lines(status, users), notes);
     }
 
     private void discard(CommandContext context, FillingOperation filling) {
@@ -227,7 +247,7 @@ public final class FillingCommand implements Verb {
                             Printable.of("Stop the server in " + data + ", and remove that directory?"),
                             "nothing was removed"));
         }
-        List<String> notes = filling.discard();
+        List<String> notes = filling.discard(() -> FillingClaims.of(context.site(), context.cluster(), List.of()));
         print(context, new Discarded(data, notes), List.of("discarded   " + data), notes);
     }
 

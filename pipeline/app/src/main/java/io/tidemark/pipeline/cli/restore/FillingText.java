@@ -2,6 +2,8 @@ package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.daemon.units.FillingUnit;
+import io.tidemark.pipeline.filling.DirectoryUsers;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.hint.ShownCommand;
 import java.nio.file.Path;
@@ -11,7 +13,41 @@ import java.util.stream.Stream;
 
 /** Prints the state of a filling for people. */
 final class FillingText {
+    private static final int MOST_PROCESSES = 5;
+
     private FillingText() {}
+
+    /** @param users those that still copy the data directory, or still use its detached mount */
+    static List<String> lines(FillingStatus status, List<DirectoryUsers.User> users) {
+        if (users.isEmpty()) {
+            return lines(status);
+        }
+        Path data = status.directory();
+        boolean isEnding = status.state() == FillingStatus.State.ENDING;
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                isEnding
+                        ? "filled      all pages are here, but a copy that began earlier would lack base. The filling stays until it has failed or ended:"
+                        : "filled      all pages are in " + data
+                                + ", and backups can be taken. But these processes fail if tidemark-fs ends, because they have files open through it:");
+        users.stream().limit(MOST_PROCESSES).forEach(user -> lines.add("            " + user));
+        if (users.size() > MOST_PROCESSES) {
+            lines.add("            and " + (users.size() - MOST_PROCESSES) + " more");
+        }
+        if (isEnding) {
+            lines.add(next(
+                    ShownCommand.of("filling", "--wait", data), "or end that copy; backups are refused until then"));
+            return lines;
+        }
+        if (users.stream().anyMatch(DirectoryUsers.User::isIoWorker)) {
+            lines.add(next(ShownCommand.of("filling", "--continue", data), "restarts the I/O workers"));
+        }
+        lines.add(
+                "next        let these sessions reconnect, and wait for a checkpoint. Or make all processes close their files now, in psql:");
+        lines.add("            CREATE DATABASE tidemark_close_files;");
+        lines.add("            DROP DATABASE tidemark_close_files;");
+        return lines;
+    }
 
     static List<String> lines(FillingStatus status) {
         Path data = status.directory();
@@ -19,6 +55,13 @@ final class FillingText {
         List<String> lines = new ArrayList<>(
                 switch (status.state()) {
                     case FINISHED -> List.of("filled      " + data + " is an ordinary data directory");
+                    case STRAY ->
+                        List.of(
+                                "stray       " + data + " has all its files. Its " + FillingDirectory.NAME
+                                        + " was copied from another data directory, as pg_rewind does",
+                                next(
+                                        ShownCommand.of("filling", "--remove-stray", data),
+                                        "the server can go on running"));
                     case ENDING ->
                         List.of(
                                 "filled      all pages are here, and the filling is cleaning up",
@@ -26,7 +69,8 @@ final class FillingText {
                     case FILLING ->
                         List.of(
                                 "filling     " + missing + " are still to come from backup " + status.backup(),
-                                next(ShownCommand.of("filling", "--wait", data), "backups are refused until then"));
+                                next(ShownCommand.of("filling", "--wait", data), "backups are refused until then"),
+                                "note        until then, do not run pg_basebackup or pg_rewind against this server");
                     case ON_DEMAND ->
                         List.of(
                                 "on demand   " + missing + " are only in backup " + status.backup(),

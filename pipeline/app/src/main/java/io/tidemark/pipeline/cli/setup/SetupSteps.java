@@ -365,7 +365,7 @@ final class SetupSteps {
             line("next", "fix what has failed, and run " + command(backup.command) + " again");
             return checked;
         }
-        if (!hasBackup && new FillingDirectory(server.dataDirectory()).exists()) {
+        if (!hasBackup && new FillingDirectory(server.dataDirectory()).isUnfinished()) {
             line(
                     "next",
                     command(ShownCommand.of("filling", "--wait")) + " && " + command(ShownCommand.of("backup"))

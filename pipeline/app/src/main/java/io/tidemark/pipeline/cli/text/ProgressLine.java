@@ -2,11 +2,13 @@ package io.tidemark.pipeline.cli.text;
 
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.event.Progress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -29,6 +31,9 @@ public final class ProgressLine implements Progress {
 
     private static final Duration ENOUGH_ALONE = Duration.ofMinutes(1);
 
+    /** After this time without progress, neither the rate nor the time that is left means anything. */
+    private static final Duration STALL = Duration.ofSeconds(15);
+
     private final String what;
     private final Console console;
     private final Clock clock;
@@ -37,6 +42,7 @@ public final class ProgressLine implements Progress {
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong expectedSteps = new AtomicLong();
     private final AtomicLong steps = new AtomicLong();
+    private volatile @Nullable String cause;
     /** The last samples, as a ring buffer. Only the ticks of the ticker use these fields, and ticks do not overlap. */
     private final long[] sampleTimes = new long[RATE_SAMPLES];
 
@@ -44,6 +50,8 @@ public final class ProgressLine implements Progress {
     private int samples;
     private long sampledSteps;
     private long measuredMillis;
+    private long stillMillis;
+    private @Nullable String shownCause;
     private final TimeLeft left = new TimeLeft();
 
     /**
@@ -79,6 +87,11 @@ public final class ProgressLine implements Progress {
         steps.addAndGet(inSteps);
     }
 
+    @Override
+    public void waitsFor(@Nullable String newCause) {
+        cause = newCause;
+    }
+
     /** Runs steps on this thread, and shows the line meanwhile. */
     public <T> T shownDuring(Supplier<T> steps) {
         if (console.verbosity() == Verbosity.QUIET) {
@@ -107,6 +120,13 @@ public final class ProgressLine implements Progress {
     private void draw() {
         sample();
         String line = text();
+        // The cause gets a line of its own, because one that is wider than the terminal cannot be overwritten.
+        String why = cause;
+        if (why != null && !why.equals(shownCause)) {
+            console.erase();
+            console.err().println(Printable.of("tidemark: " + what + ": " + why));
+        }
+        shownCause = why;
         if (console.errIsTerminal()) {
             console.over(line);
         } else {
@@ -122,6 +142,8 @@ public final class ProgressLine implements Progress {
         long nowSteps = steps.get();
         // A wait before the first byte, as for the server's checkpoint, says nothing about the pace.
         if (samples > 0 && bytes > 0) {
+            boolean isStill = bytes == sampleBytes[last] && nowSteps == sampledSteps;
+            stillMillis = isStill ? stillMillis + now - sampleTimes[last] : 0;
             measuredMillis += now - sampleTimes[last];
             left.add(now - sampleTimes[last], bytes - sampleBytes[last], nowSteps - sampledSteps);
         }
@@ -143,6 +165,9 @@ public final class ProgressLine implements Progress {
         line.append(Amounts.size(now));
         if (all > 0) {
             line.append(" of ").append(Amounts.size(all));
+        }
+        if (cause != null || (all > now && stillMillis >= STALL.toMillis())) {
+            return line.append(", stalled").toString();
         }
         Duration enough = now >= all / 10 ? ENOUGH_WITH_A_TENTH : ENOUGH_ALONE;
         double milliseconds =

@@ -37,6 +37,7 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
@@ -305,7 +306,16 @@ public final class BackupOperation {
                             .with("workers", workers)
                             .with("busy", settings.chunksInFlight()));
         }
-        return settings.in(BackupFormat.of(configuration.backup().format())).excluding(cluster.excluded());
+        return settings.in(BackupFormat.of(configuration.backup().format())).excluding(excluded());
+    }
+
+    /** The server would send a stray filling, which can be twice as large as the cluster. */
+    private List<String> excluded() {
+        Path data = cluster.dataDirectory();
+        return data != null && new FillingDirectory(data).isStray()
+                ? Stream.concat(cluster.excluded().stream(), Stream.of(FillingDirectory.NAME))
+                        .toList()
+                : cluster.excluded();
     }
 
     /** The backup exists. Its mark, the spares, the upkeep and the names for its report do not wait for each other. */

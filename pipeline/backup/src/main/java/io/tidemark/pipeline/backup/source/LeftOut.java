@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.source;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -23,6 +24,8 @@ public final class LeftOut {
             "backup_manifest",
             "postgresql.auto.conf.tmp",
             "current_logfiles.tmp",
+            // Only a stray one gets this far, which pg_rewind has copied with two sets of stale files.
+            FillingDirectory.NAME,
             // Created by mkfs if the data directory is a mount point; belongs to root.
             "lost+found");
 

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.health;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
@@ -36,7 +37,13 @@ record FillingHealth(Findings found) {
             found.warn(
                     Concern.FILLING_UNFINISHED,
                     "all pages are here, but the filling has not cleaned up, and no backup can be taken",
-                    resume + " does that");
+                    resume + " does that, unless a copy of the directory that began earlier still runs");
+        } else if (filling.state() == FillingStatus.State.STRAY) {
+            found.warn(
+                    Concern.FILLING_STRAY,
+                    FillingDirectory.NAME
+                            + " was copied from another data directory, as pg_rewind does. This one does not need it",
+                    ShownCommand.of("filling", "--remove-stray", filling.directory()) + " removes it");
         } else if (filling.state() != FillingStatus.State.FINISHED) {
             found.warn(
                     Concern.FILLING_UNFINISHED,
@@ -46,6 +53,6 @@ record FillingHealth(Findings found) {
                             ? ShownCommand.of("filling", "--fill", filling.directory()) + " fetches them"
                             : "take one after " + ShownCommand.of("filling", "--wait", filling.directory()));
         }
-        found.otherwise(Verdict.OK, Concern.FILLING_UNFINISHED, Concern.FILLING_STUCK);
+        found.otherwise(Verdict.OK, Concern.FILLING_UNFINISHED, Concern.FILLING_STUCK, Concern.FILLING_STRAY);
     }
 }

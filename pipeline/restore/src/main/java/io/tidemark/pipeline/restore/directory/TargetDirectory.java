@@ -89,7 +89,9 @@ public final class TargetDirectory {
     }
 
     private static void requireNoFilling(Path directory) {
-        if (new FillingDirectory(directory).exists()) {
+        FillingDirectory filling = new FillingDirectory(directory);
+        filling.requireNotStray();
+        if (filling.exists()) {
             throw new RefusedForSafety(
                     "'" + directory + "' holds an instant recovery whose filling has not ended",
                     ShownCommand.of("filling", "--continue", directory) + " goes on with it, and "

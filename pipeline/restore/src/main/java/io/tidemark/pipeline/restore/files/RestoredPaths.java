@@ -34,6 +34,7 @@ public final class RestoredPaths {
     public static final FilePath REPLAYED_TABLESPACES = FilePath.of(RestoredTablespaces.FILE);
     public static final FilePath KEY_FILES = FilePath.of(TdeFiles.DIRECTORY);
 
+    private static final FilePath FILLING = FilePath.of(FillingDirectory.NAME);
     /** pg_tde gives this ending to the new key file while it rotates a key. */
     private static final String HALF = ".r";
 
@@ -60,6 +61,10 @@ public final class RestoredPaths {
     private RestoredPaths() {}
 
     public static boolean isRestored(ManifestLine.Entry entry) {
+        // A backup from another host has the stray filling that pg_rewind has left in the data directory.
+        if (entry.path().equals(FILLING) || entry.path().isBelow(FILLING)) {
+            return false;
+        }
         if (entry instanceof ManifestLine.StoredLink link) {
             return link.isRestored();
         }

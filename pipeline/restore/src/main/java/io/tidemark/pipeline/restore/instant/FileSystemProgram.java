@@ -8,6 +8,7 @@ import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.filling.DirectoryUsers;
 import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.host.MountedDirectories;
 import io.tidemark.pipeline.host.OwnSession;
@@ -141,6 +142,25 @@ public record FileSystemProgram(Path program) {
                 throw new Busy(
                         "the filling of '" + filling.dataDirectory() + "' does not end",
                         "stop its server, and then process " + process.getAsLong() + ", " + FillingDirectory.PROGRAM);
+            }
+            awaitDone(Mono.delay(Duration.ofMillis(100), timer));
+        }
+        unmount(filling);
+    }
+
+    /** Does the same at once, for a filling whose files no server needs. Its lock may be gone, and a server may run beside it. */
+    public static void kill(FillingDirectory filling, Scheduler timer) throws IOException {
+        List<ProcessHandle> all = new DirectoryUsers(filling.dataDirectory())
+                .fileSystems().stream()
+                        .flatMap(found -> ProcessHandle.of(found.process()).stream())
+                        .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+                        .toList();
+        all.forEach(ProcessHandle::destroyForcibly);
+        // A process that has ended has no program any more, even if nobody has collected it.
+        for (int tenths = 0; all.stream().anyMatch(one -> one.info().command().isPresent()); tenths++) {
+            if (tenths == 600) {
+                throw new Busy(
+                        "the filling of '" + filling.dataDirectory() + "' does not end", "see whether its disk hangs");
             }
             awaitDone(Mono.delay(Duration.ofMillis(100), timer));
         }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import reactor.core.publisher.Flux;
@@ -49,12 +50,13 @@ public final class Filler {
     private final PageMap map;
     private final PageChannel channel;
     private final PageSources sources;
+    private final PageWaits waits;
     private final Troubles troubles;
     private final ServerReads reads;
     private final Sinks.Empty<Void> failure = Sinks.empty();
 
-    /** @param repositories each subscription opens one of them; the preferred one comes first */
-    public Filler(FillingDirectory directory, List<Mono<RestoreSource>> repositories, FillerMeans means)
+    /** @param repositories by their names. Each subscription opens one of them; the preferred one comes first */
+    public Filler(FillingDirectory directory, Map<String, Mono<RestoreSource>> repositories, FillerMeans means)
             throws IOException {
         this.directory = directory;
         this.means = means;
@@ -62,8 +64,13 @@ public final class Filler {
         this.channel = new PageChannel(directory.socket(), map.pageBytes());
         ClaimName claim = directory.record().claim();
         byte[] keys = directory.encryptedKeys();
+        this.waits = new PageWaits(means.clock());
         this.sources = new PageSources(
-                repositories, source -> new OpenedBackup(source, claim, map, keys, means), channel, means.files());
+                repositories,
+                source -> new OpenedBackup(source, claim, map, keys, means),
+                channel,
+                waits,
+                means.files());
         this.troubles = new Troubles(directory, map, means);
         this.reads = new ServerReads(map, sources, channel, troubles, why -> {
             var unused = failure.tryEmitError(why);
@@ -103,6 +110,8 @@ public final class Filler {
             if (!directory.exists()) {
                 throw new StoreFailed("'" + directory.dataDirectory() + "' was renamed or removed while it was filled");
             }
+            directory.requireNotStray();
+            troubles.stall(waits.stall());
             if (troubles.isAwayFor(LONGEST_OUTAGE)) {
                 throw new StoreFailed("the filling has had no answer from a repository for "
                         + LONGEST_OUTAGE.toMinutes() + " minutes");

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -37,7 +38,9 @@ final class PageSources implements AutoCloseable {
 
     private final List<Mono<OpenedBackup>> sources;
     private final List<OpenedBackup> opened = new CopyOnWriteArrayList<>();
+    private final List<String> names;
     private final PageChannel channel;
+    private final PageWaits waits;
     /** The repository that has delivered last. */
     private volatile int preferred;
 
@@ -54,14 +57,17 @@ final class PageSources implements AutoCloseable {
 
     record NotWritten(int errno, String why) implements Outcome {}
 
-    /** @param repositories each subscription opens one of them */
+    /** @param repositories by their names; each subscription opens one of them */
     PageSources(
-            List<Mono<RestoreSource>> repositories,
+            Map<String, Mono<RestoreSource>> repositories,
             Function<RestoreSource, OpenedBackup> opening,
             PageChannel channel,
+            PageWaits waits,
             Scheduler timer) {
+        this.names = List.copyOf(repositories.keySet());
+        this.waits = waits;
         this.channel = channel;
-        this.sources = repositories.stream()
+        this.sources = repositories.values().stream()
                 .map(repository -> sequential(() -> opening.apply(await(repository)))
                         .doOnNext(opened::add)
                         .cache(backup -> Duration.ofMillis(Long.MAX_VALUE), failure -> PAUSE, () -> PAUSE, timer))
@@ -75,6 +81,12 @@ final class PageSources implements AutoCloseable {
 
     /** @throws IOException if the file system has gone */
     Outcome fill(PageRange range, Urgency urgency) throws IOException {
+        try (PageWaits.Fetch fetch = waits.begin(urgency)) {
+            return fill(range, urgency, fetch);
+        }
+    }
+
+    private Outcome fill(PageRange range, Urgency urgency, PageWaits.Fetch fetch) throws IOException {
         String away = null;
         String damage = null;
         String unusable = "no repository has these pages";
@@ -83,7 +95,8 @@ final class PageSources implements AutoCloseable {
         for (int tried = 0; tried < sources.size() && here.cardinality() < range.count(); tried++) {
             int index = (first + tried) % sources.size();
             try {
-                Throwable found = deliver(sources.get(index), range, here, urgency);
+                fetch.asks(names.get(index));
+                Throwable found = deliver(sources.get(index), range, here, urgency, watched(range, fetch));
                 if (found == null) {
                     preferred = index;
                 } else {
@@ -103,6 +116,7 @@ final class PageSources implements AutoCloseable {
                     away = String.valueOf(failure.getMessage());
                 }
             }
+            fetch.asks(null);
             here = channel.here(range);
         }
         if (here.cardinality() == range.count()) {
@@ -113,9 +127,21 @@ final class PageSources implements AutoCloseable {
                 : new Damaged(here.nextClearBit(range.first()), damage);
     }
 
+    private PageSink watched(PageRange range, PageWaits.Fetch fetch) {
+        PageSink file = channel.sinkOf(range.file());
+        return (from, at) -> {
+            fetch.beginsToWrite();
+            try {
+                file.write(from, at);
+            } finally {
+                fetch.endsToWrite();
+            }
+        };
+    }
+
     /** Returns the damage that it has met; null if all pages were delivered. */
-    private @Nullable Throwable deliver(Mono<OpenedBackup> source, PageRange range, BitSet here, Urgency urgency) {
-        PageSink into = channel.sinkOf(range.file());
+    private @Nullable Throwable deliver(
+            Mono<OpenedBackup> source, PageRange range, BitSet here, Urgency urgency, PageSink into) {
         Mono<Throwable> work = source.flatMap(backup -> backup.deliver(range, here, urgency, into)
                 .then(Mono.<Throwable>empty())
                 .onErrorResume(

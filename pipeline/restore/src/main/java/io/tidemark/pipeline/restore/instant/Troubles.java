@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +34,10 @@ final class Troubles {
     private final FillerMeans means;
     private final Map<String, Set<Integer>> damaged = new TreeMap<>();
     private @Nullable String problem;
+    /** A fetch that hangs has no outcome. The success of another one does not end this. */
+    private @Nullable String stall;
+
+    private boolean isSaved = true;
     private @Nullable Instant awaySince;
 
     Troubles(FillingDirectory directory, PageMap map, FillerMeans means) throws IOException {
@@ -79,6 +84,24 @@ final class Troubles {
         }
     }
 
+    /** Is called regularly, with what the running fetches have waited for too long. It also repeats a report that a full disk has refused. */
+    synchronized void stall(@Nullable String why) {
+        if (!Objects.equals(why, stall)) {
+            stall = why;
+            isSaved = false;
+            if (problem == null) {
+                means.events()
+                        .report(
+                                why == null
+                                        ? Event.of(GOES_ON)
+                                        : Event.of(WAITS).with("why", why));
+            }
+        }
+        if (!isSaved) {
+            save();
+        }
+    }
+
     /** Returns whether no repository has answered for this long. */
     synchronized boolean isAwayFor(Duration time) {
         return awaySince != null && awaySince.plus(time).isBefore(means.clock().instant());
@@ -94,9 +117,11 @@ final class Troubles {
 
     private void save() {
         try {
-            directory.save(new FillingTrouble(problem, damaged));
+            directory.save(new FillingTrouble(problem == null ? stall : problem, damaged));
+            isSaved = true;
         } catch (IOException diskIsFull) {
-            // The pages matter more than the report, and the status shows that none arrive.
+            // The status sees a full disk by itself.
+            isSaved = false;
         }
     }
 }

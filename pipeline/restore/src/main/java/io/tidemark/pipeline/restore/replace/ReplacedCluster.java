@@ -126,7 +126,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                     + (destination.becomes() == null
                             ? "otherwise left as it is"
                             : "removed by the next restore with --become"));
-            if (new FillingDirectory(root).exists()) {
+            if (new FillingDirectory(root).isUnfinished()) {
                 notes.add(
                         "the filling of its instant recovery is ended, so the renamed directory lacks pages. Its WAL is complete");
             }

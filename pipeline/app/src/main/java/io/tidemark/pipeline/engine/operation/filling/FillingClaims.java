@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -128,6 +129,23 @@ public record FillingClaims(
         return found;
     }
 
+    /** Ends the claims that were made for a directory of this host, whose own record is lost. Returns a sentence if one may be left. */
+    Optional<String> releaseAllOf(Path directory) {
+        List<String> failures = inAll(open -> {
+            for (ClaimName claim : Claims.in(open)) {
+                Claims.Listed listed = Claims.read(open, claim);
+                if (host().equals(listed.host()) && directory.toString().equals(listed.directory())) {
+                    claims().release(open, claim);
+                }
+            }
+        });
+        return failures.isEmpty() ? Optional.empty() : Optional.of(leftBecause(String.join("; ", failures)));
+    }
+
+    static String leftBecause(@Nullable String why) {
+        return "the claim on the backup is left (" + why + "): `tidemark filling --claims` lists it";
+    }
+
     private static void requireGone(Claims.Listed claim) {
         if (claim.directory() == null || !host().equals(claim.host())) {
             return;
@@ -136,6 +154,7 @@ public record FillingClaims(
         try {
             if (!filling.hasRecord()
                     || filling.isFilled()
+                    || filling.isStray()
                     || !filling.record().claim().id().equals(claim.id())) {
                 return;
             }

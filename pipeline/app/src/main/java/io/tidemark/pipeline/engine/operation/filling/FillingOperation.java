@@ -2,7 +2,6 @@ package io.tidemark.pipeline.engine.operation.filling;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.catalog.Repository;
@@ -19,34 +18,36 @@ import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.filling.DirectoryUsers;
 import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingRecord;
 import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.filling.FillingTrouble;
 import io.tidemark.pipeline.hint.ShownCommand;
-import io.tidemark.pipeline.host.MountedDirectories;
 import io.tidemark.pipeline.host.OwnFile;
 import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.postgres.PgControl;
-import io.tidemark.pipeline.restore.directory.DirectoryTree;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.instant.FileSystemProgram;
 import io.tidemark.pipeline.restore.instant.Filler;
 import io.tidemark.pipeline.restore.instant.FillerMeans;
 import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.pipeline.restore.unarchived.WalSource;
 import io.tidemark.sinks.FirstFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
@@ -62,6 +63,8 @@ public final class FillingOperation {
 
     private final Site site;
     private final FillingDirectory filling;
+    private final DirectoryUsers users;
+    private final FillingRemoval removal;
     private final FileSystemProgram program;
     private final Function<FillingRecord, FillingClaims> repositories;
 
@@ -73,6 +76,8 @@ public final class FillingOperation {
             Function<FillingRecord, FillingClaims> repositories) {
         this.site = site;
         this.filling = new FillingDirectory(realPath(dataDirectory));
+        this.users = new DirectoryUsers(filling.dataDirectory());
+        this.removal = new FillingRemoval(filling);
         this.program = program;
         this.repositories = repositories;
     }
@@ -104,6 +109,20 @@ public final class FillingOperation {
         return FillingStatus.of(filling.dataDirectory());
     }
 
+    /** Returns the processes that keep the filling from its end, or that still need {@code tidemark-fs} after it. */
+    public List<DirectoryUsers.User> users(FillingStatus status) {
+        try {
+            return switch (status.state()) {
+                case ENDING -> users.copiers();
+                case FINISHED -> users.ofDetachedMount();
+                case FILLING, ON_DEMAND, STOPPED, STRAY -> List.of();
+            };
+        } catch (IOException e) {
+            throw new StoreFailed(
+                    "cannot see which processes use '" + status.directory() + "': " + SystemWords.of(e), e);
+        }
+    }
+
     /** Makes the filling read another configuration, from its filler's next start on. */
     public static void configure(Path dataDirectory, List<String> options) {
         change(new FillingDirectory(dataDirectory), record -> record.withOptions(options));
@@ -115,7 +134,7 @@ public final class FillingOperation {
     }
 
     private static void change(FillingDirectory filling, UnaryOperator<FillingRecord> change) {
-        if (filling.hasRecord()) {
+        if (filling.hasRecord() && !filling.isStray()) {
             changing(filling, () -> {
                 filling.save(change.apply(filling.record()));
                 return List.of();
@@ -126,7 +145,17 @@ public final class FillingOperation {
     /** Mounts again after a crash or a reboot, unless the filling runs or has ended. Returns what the user should know. */
     public List<String> resume() {
         return changing(() -> {
-            if (!filling.exists() || filling.process().isPresent()) {
+            if (!filling.exists()) {
+                // The filler of Tidemark 1.3.0 has left them as they were.
+                IoWorkers.restart(users, site.files());
+                return List.of();
+            }
+            if (removal.isOnlyRemains()) {
+                throw new RefusedForSafety(
+                        "the cluster in '" + filling.dataDirectory() + "' was removed",
+                        ShownCommand.of("filling", "--discard", filling.dataDirectory()) + " removes the rest");
+            }
+            if (filling.isStray() || filling.process().isPresent()) {
                 return List.of();
             }
             if (!RenamedCluster.isClusterIn(filling.dataDirectory())) {
@@ -135,8 +164,12 @@ public final class FillingOperation {
                         "run the same restore again");
             }
             if (filling.isFilled()) {
-                return end().stream().toList();
+                detach();
+                return users.copiers().isEmpty() ? end().stream().toList() : List.of();
             }
+            filling.withoutLink().ifPresent(why -> {
+                throw new RefusedForSafety(why);
+            });
             var unused = filling.record();
             program.obstacle().ifPresent(why -> {
                 throw new RefusedForSafety("the files of '" + filling.dataDirectory() + "' cannot be mounted: " + why);
@@ -147,18 +180,28 @@ public final class FillingOperation {
         });
     }
 
-    /** Returns when the data directory is an ordinary one. Fails if it cannot become one without a person. */
-    public void awaitEnd(Progress progress) {
-        long shown = 0;
-        for (FillingStatus status = status(); status.state() != FillingStatus.State.FINISHED; status = status()) {
+    /**
+     * Returns when backups can be taken. Fails if that needs a person.
+     *
+     * @param shown the bytes that the progress has been told of
+     */
+    public void awaitEnd(Progress progress, long shown) {
+        long done = shown;
+        for (FillingStatus status = status(); !status.state().hasEnded(); status = status()) {
             if (status.state() == FillingStatus.State.ENDING) {
                 resume().forEach(
                                 why -> site.events().report(Event.of(CLAIM_LEFT).with("why", why)));
+                progress.waitsFor(users(status).stream()
+                        .findFirst()
+                        .map(copier -> copier + " still copies the data directory")
+                        .orElse(null));
             } else {
                 requireGoingOn(status);
                 progress.expect(status.bytes());
-                progress.advance(status.bytes() - status.missingBytes() - shown);
-                shown = status.bytes() - status.missingBytes();
+                long more = status.bytes() - status.missingBytes() - done;
+                progress.advance(more, more > 0 ? 1 : 0);
+                progress.waitsFor(status.problem());
+                done += more;
             }
             pause(TICK);
         }
@@ -187,6 +230,8 @@ public final class FillingOperation {
     /** Delivers the pages until all are here, and then ends the filling. The file system runs this in a process of its own. */
     public void deliver() {
         changing(() -> {
+            // The file system of Tidemark 1.3.0 also mounts a stray filling. Without pages, it never exchanges that.
+            filling.requireNotStray();
             if (!filling.isFilled()) {
                 try {
                     fill(filling.record());
@@ -199,6 +244,8 @@ public final class FillingOperation {
                 }
             }
             pause(BEFORE_UNMOUNT);
+            detach();
+            awaitCopiers();
             site.events()
                     .report(end().map(why -> Event.of(CLAIM_LEFT).with("why", why))
                             .orElseGet(() -> Event.of(ENDED)));
@@ -210,11 +257,13 @@ public final class FillingOperation {
         FillingClaims claims = repositories.apply(record);
         Site configured = claims.site();
         List<Repository> opened = new CopyOnWriteArrayList<>();
-        List<Mono<RestoreSource>> sources = claims.beginningWith(record.source()).stream()
-                .map(repository -> Mono.defer(() -> claims.opening().apply(repository))
-                        .doOnNext(opened::add)
-                        .map(RestoreSource::of))
-                .toList();
+        Map<String, Mono<RestoreSource>> sources = new LinkedHashMap<>();
+        claims.beginningWith(record.source())
+                .forEach(repository -> sources.put(
+                        repository.name(),
+                        Mono.defer(() -> claims.opening().apply(repository))
+                                .doOnNext(opened::add)
+                                .map(RestoreSource::of)));
         Configuration configuration = configured.configuration();
         FillerMeans means = new FillerMeans(
                 RestoreOperation.reading(configuration),
@@ -242,10 +291,31 @@ public final class FillingOperation {
         }
     }
 
+    private void detach() throws IOException {
+        FileSystemProgram.unmount(filling);
+        IoWorkers.restart(users, site.files());
+    }
+
+    /** A base backup that has skipped the link must still meet the file that nobody may read. One that begins now finds the real directory. */
+    private void awaitCopiers() throws IOException {
+        Set<Long> earlier = copiers();
+        while (!earlier.isEmpty()) {
+            pause(TICK);
+            earlier.retainAll(copiers());
+        }
+    }
+
+    private Set<Long> copiers() throws IOException {
+        return users.copiers().stream()
+                .map(DirectoryUsers.User::process)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
     /** Returns a sentence if the claim may be left. The directory becomes an ordinary one in any case, because backups wait for that. */
     private Optional<String> end() throws IOException {
-        FileSystemProgram.unmount(filling);
-        Optional<String> left = release();
+        // Without the exchanged link, an earlier clean-up has released the claim, or the record is not this
+        // directory's.
+        Optional<String> left = filling.isExchanged() ? release() : Optional.empty();
         filling.remove();
         return left;
     }
@@ -258,55 +328,59 @@ public final class FillingOperation {
             FillingRecord record = filling.record();
             return repositories.apply(record).release(record.claim());
         } catch (TidemarkException unusable) {
-            return Optional.of("the claim on the backup is left (" + unusable.getMessage()
-                    + "): `tidemark filling --claims` lists it");
+            return Optional.of(FillingClaims.leftBecause(unusable.getMessage()));
         }
     }
 
     /** Ends the filling for a restore that takes its place. The server must have been stopped. Returns what the user should know. */
     public List<String> giveWay() {
         return changing(() -> {
+            if (filling.isStray()) {
+                return List.of();
+            }
             FileSystemProgram.stop(filling, site.files());
             return release().stream().toList();
         });
     }
 
-    /** Fails unless the directory holds a copy with a filling, which {@link #discard} may remove. */
+    /** Fails unless the directory holds a copy with a filling, or the rest of one, which {@link #discard} may remove. */
     public void requireCopy() {
         changing(() -> {
-            Path data = filling.dataDirectory();
-            if (!filling.exists()) {
-                throw new RefusedForSafety(
-                        "'" + data + "' has no filling: it is an ordinary data directory",
-                        "stop its server, and remove it yourself");
-            }
-            if (!WalSource.isCopy(data)) {
-                throw new RefusedForSafety(
-                        "'" + data + "' is not a copy: it archives its WAL, or its restore was interrupted",
-                        "to replace it, run `tidemark restore --in-place`, or the interrupted restore, again");
-            }
+            removal.requireCopy();
             return List.of();
         });
     }
 
-    /** Stops the server of a copy, ends its filling, and removes its data directory. Returns what the user should know. */
-    public List<String> discard() {
+    /**
+     * Stops the server of a copy, ends its filling, and removes its data directory. Returns what the user should know.
+     *
+     * @param configured the repositories in which the claim is looked for if the filling's record is lost
+     */
+    public List<String> discard(Supplier<FillingClaims> configured) {
         requireCopy();
         return changing(() -> {
-            Path data = filling.dataDirectory();
             program.stopServer(filling);
-            List<String> notes = new ArrayList<>(giveWay());
-            RenamedCluster.linkedFrom(data).values().stream()
-                    .filter(place -> !place.startsWith(data))
-                    .forEach(place -> notes.add("the copy's files in '" + place + "' are left: remove them yourself"));
-            // If this is interrupted, no server can start on the rest.
-            Files.deleteIfExists(data.resolve(PgControl.PATH));
-            DirectoryTree.removeContent(data, data.resolve(FillingDirectory.NAME));
-            if (!MountedDirectories.mountPoints().contains(data.toString())
-                    && Files.isWritable(requireNonNull(data.getParent()))) {
-                Files.delete(data);
-            }
-            return notes;
+            FileSystemProgram.stop(filling, site.files());
+            // Its lock may have been removed.
+            FileSystemProgram.kill(filling, site.files());
+            Optional<String> left = filling.hasRecord() ? release() : releaseWithoutRecord(configured);
+            return Stream.concat(left.stream(), removal.removeCopy().stream()).toList();
+        });
+    }
+
+    private Optional<String> releaseWithoutRecord(Supplier<FillingClaims> configured) {
+        try {
+            return configured.get().releaseAllOf(filling.dataDirectory());
+        } catch (TidemarkException unusable) {
+            return Optional.of(FillingClaims.leftBecause(unusable.getMessage()));
+        }
+    }
+
+    /** Removes the copy of another data directory's filling. The claim stays, because the other directory may still need it. */
+    public void removeStray() {
+        changing(() -> {
+            removal.removeStray(site.files());
+            return List.of();
         });
     }
 
