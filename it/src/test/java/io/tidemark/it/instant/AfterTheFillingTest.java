@@ -3,11 +3,17 @@ package io.tidemark.it.instant;
 import static io.tidemark.it.cluster.Cluster.execute;
 import static io.tidemark.it.cluster.Cluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Fuse;
+import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.filling.FillingStatus.State;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +65,37 @@ final class AfterTheFillingTest extends Copies {
         }
         Shop.requireTransfers(copy.server(), 20);
         assertThat(copy.one("SELECT pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    @Test
+    void ioWorkers_thatAnEarlierReleaseHasLeft_areRestartedByThePrintedCommand() throws Exception {
+        assumeTrue(cluster.major() >= 18, "needs: PostgreSQL 18");
+        Instance copy = copy();
+        assertThat(copy.one("SELECT count(owner) FROM accounts")).isEqualTo("60000");
+        String last = copy.one("SELECT pg_relation_filenode('dropped')");
+        shell(copy, "find mount/base -type f ! -name " + last + " -exec cat {} + >/dev/null");
+        List<ProcessHandle> filler =
+                Fuse.fileSystem(copy.data()).orElseThrow().descendants().toList();
+        for (ProcessHandle process : filler) {
+            Signals.send("STOP", process.pid());
+        }
+        copy.run("DROP TABLE dropped");
+        Cluster.await(copy.server(), () -> copy.status().state() == State.ENDING, "the exchange");
+        // The filler of Tidemark 1.3.0 ends like this.
+        assertThat(Mounts.succeeds("fusermount3", "-uz", copy.own("mount").toString()))
+                .isTrue();
+        shell(copy, "rm -rf \"$PWD\"");
+        filler.forEach(ProcessHandle::destroyForcibly);
+
+        assertThat(copy.filling()).contains("io worker", "--continue").doesNotContain(ORDINARY);
+        assertThat(copy.filling("--continue")).doesNotContain("io worker", "--continue");
+        Shop.requireTransfers(copy.server(), 20);
+    }
+
+    private void shell(Instance copy, String script) {
+        Programs.Outcome outcome =
+                cluster.programs().run(List.of("sh", "-c", script), copy.own(""), Duration.ofMinutes(2));
+        assertThat(outcome.exit()).as(outcome.said()).isZero();
     }
 
     @Test

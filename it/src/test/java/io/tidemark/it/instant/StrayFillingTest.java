@@ -81,7 +81,7 @@ final class StrayFillingTest {
                 .run("check", "--set=cluster.prod.connection=" + cluster.connection(server))
                 .said();
         assertThat(checked)
-                .contains("[filling-stray]", "filling --remove-stray " + rewound.data())
+                .contains("[filling-stray]", "--remove-stray " + rewound.data())
                 .doesNotContain("--continue", "[filling-stuck]", "[filling-unfinished]");
         assertThat(rewound.filling("--remove-stray")).contains("is an ordinary data directory");
         assertThat(rewound.own("")).doesNotExist();

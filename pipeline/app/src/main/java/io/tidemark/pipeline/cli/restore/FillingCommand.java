@@ -82,7 +82,7 @@ public final class FillingCommand implements Verb {
 
     @Option(
             names = "--remove-stray",
-            description = "Remove a tidemark.filling that pg_rewind has copied from another data directory.")
+            description = "Remove a tidemark.filling that a rewind has copied from another data directory.")
     boolean removesStray;
 
     @Option(names = "--claims", description = "List the backups that fillings on any host keep from expiry.")

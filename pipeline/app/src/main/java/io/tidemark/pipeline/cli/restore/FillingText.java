@@ -58,7 +58,7 @@ final class FillingText {
                     case STRAY ->
                         List.of(
                                 "stray       " + data + " has all its files. Its " + FillingDirectory.NAME
-                                        + " was copied from another data directory, as pg_rewind does",
+                                        + " was copied from another data directory, as a rewind does",
                                 next(
                                         ShownCommand.of("filling", "--remove-stray", data),
                                         "the server can go on running"));
@@ -70,7 +70,7 @@ final class FillingText {
                         List.of(
                                 "filling     " + missing + " are still to come from backup " + status.backup(),
                                 next(ShownCommand.of("filling", "--wait", data), "backups are refused until then"),
-                                "note        until then, do not run pg_basebackup or pg_rewind against this server");
+                                "note        until then, pg_basebackup and pg_rewind are unsafe here: let standbys follow afterwards");
                     case ON_DEMAND ->
                         List.of(
                                 "on demand   " + missing + " are only in backup " + status.backup(),

@@ -107,6 +107,24 @@ final class ConsoleTextTest {
     }
 
     @Test
+    void progress_thatWaits_namesTheCauseOnce_andNoTime() {
+        String text = progress(Sink.OTHER, Verbosity.NORMAL, line -> {
+            line.expect(1 << 30);
+            line.advance(512 << 20);
+            line.waitsFor("the disk is full");
+        });
+
+        assertThat(text)
+                .isEqualTo("tidemark: backup: the disk is full\n"
+                        + "tidemark: backup: 50 %, 512.0 MiB of 1.00 GiB, stalled\n".repeat(2));
+    }
+
+    @Test
+    void progress_thatDoesNotMove_endsWithoutATime() {
+        assertThat(progress(Sink.TERMINAL, Verbosity.NORMAL)).endsWith("1.00 GiB, stalled\r\u001b[K");
+    }
+
+    @Test
     void progress_atTheStart_hasNoEstimate() {
         assertThat(progress(Sink.TERMINAL, Verbosity.NORMAL).split("\r", -1)[1])
                 .contains("backup: 50 %")

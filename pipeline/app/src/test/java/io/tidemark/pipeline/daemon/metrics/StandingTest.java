@@ -20,7 +20,7 @@ final class StandingTest {
               WARN        the scheduled backup has failed: the bucket does not answer. HINT: `tidemark daemon status` says more [job-failed]
               WARN        the client certificate of vault1 expires in 24 h, at 2026-12-25T03:00:00Z. HINT: `tidemark check` says more [certificate-expires]
               WARN        repository "paris" cannot be read: store away [repository-unreadable]
-              not tested  filling-unfinished, filling-stuck, pg-wal-unreadable, key-unavailable, rpo-missed, rto-missed, sheet-old, repository-behind, the content of repository "paris"
+              not tested  filling-unfinished, filling-stuck, filling-stray, pg-wal-unreadable, key-unavailable, rpo-missed, rto-missed, sheet-old, repository-behind, the content of repository "paris"
               pg_wal      3 files wait to be archived (48.0 MiB), the oldest for 42 s; 18.0 GiB free, enough for 5 h without archiving, WAL grows by 1.0 MiB/s
               streaming   WAL is stored as the server writes it
               failures    2 store: these files were tried again

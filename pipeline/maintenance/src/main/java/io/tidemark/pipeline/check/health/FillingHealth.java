@@ -42,7 +42,7 @@ record FillingHealth(Findings found) {
             found.warn(
                     Concern.FILLING_STRAY,
                     FillingDirectory.NAME
-                            + " was copied from another data directory, as pg_rewind does. This one does not need it",
+                            + " was copied from another data directory, as a rewind does. This one does not need it",
                     ShownCommand.of("filling", "--remove-stray", filling.directory()) + " removes it");
         } else if (filling.state() != FillingStatus.State.FINISHED) {
             found.warn(

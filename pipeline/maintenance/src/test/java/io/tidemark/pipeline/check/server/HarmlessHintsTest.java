@@ -66,7 +66,7 @@ final class HarmlessHintsTest {
         }
     }
 
-    /** One allowed text names the tool only for clusters without pg_tde, and the other warns of it. */
+    /** One allowed text names the tool only for clusters without pg_tde, and others warn of it. One drops the empty database that the line before it makes. */
     @Test
     void noTextOfTheProgram_namesADestructiveTool() throws IOException {
         Path root = Path.of(System.getProperty("tidemark.root"));
@@ -87,7 +87,8 @@ final class HarmlessHintsTest {
                     assertThat(found)
                             .as("%s", file)
                             .allMatch(text -> text.contains("on each of them pg_checksums --enable")
-                                    || text.contains("are unsafe here"));
+                                    || text.contains("are unsafe here")
+                                    || text.strip().equals("DROP DATABASE tidemark_close_files;"));
                 }
             }
         }

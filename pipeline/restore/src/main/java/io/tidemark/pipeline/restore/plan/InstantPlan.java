@@ -13,6 +13,7 @@ import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,19 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
      * With {@code recovery_prefetch}, replay would fetch the pages that it is about to overwrite. The map becomes durable with the server's
      * {@code fsync}: without that call, old pages would come back after a crash. They are always set, because a backup may lack configuration files.
      */
-    static final List<ServerSetting> SETTINGS = List.of(
+    private static final List<ServerSetting> SETTINGS = List.of(
             new ServerSetting("recovery_prefetch", "off"),
             new ServerSetting("fsync", "on"),
             new ServerSetting("recovery_init_sync_method", "fsync"));
+
+    /** The kernel cannot clone a file from the mount to a tablespace, so the replay of such a CREATE DATABASE would fail. PostgreSQL 18 has the setting. */
+    private static final ServerSetting WITHOUT_CLONES = new ServerSetting("file_copy_method", "copy");
+
+    static List<ServerSetting> settings(int postgres) {
+        return postgres < 18
+                ? SETTINGS
+                : Stream.concat(SETTINGS.stream(), Stream.of(WITHOUT_CLONES)).toList();
+    }
 
     /** Reads the manifest once more. Returns null for an ordinary restore. */
     static @Nullable InstantPlan of(Destination destination, Draft draft, DatabaseChoice databases) {
@@ -61,7 +71,7 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
         return instant.mode() == FillingRecord.Mode.ALL ? 0 : deferredBytes;
     }
 
-    List<Note> notes(long walBytes) {
+    List<Note> notes(long walBytes, int postgres) {
         List<String> notes = new ArrayList<>();
         notes.add(
                 instant.mode() == FillingRecord.Mode.ALL
@@ -77,8 +87,8 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
                     + PlanText.size(walBytes) + " of WAL, and saves only the wait for " + PlanText.size(deferredBytes)
                     + " of files");
         }
-        notes.add(
-                "postgresql.auto.conf sets fsync, recovery_init_sync_method and recovery_prefetch: keep them until the filling has ended");
+        notes.add("postgresql.auto.conf sets " + (postgres < 18 ? "" : WITHOUT_CLONES.name() + ", ")
+                + "fsync, recovery_init_sync_method and recovery_prefetch: keep them until the filling has ended");
         return SERVER.of(notes);
     }
 }

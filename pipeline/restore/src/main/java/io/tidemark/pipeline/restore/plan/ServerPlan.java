@@ -142,9 +142,10 @@ final class ServerPlan {
         settings.addAll(summarizer.settings());
         notes.addAll(Note.about(summarizer.settings(), summarizer.notes()));
         if (instant != null) {
-            settings.removeAll(InstantPlan.SETTINGS);
-            settings.addAll(InstantPlan.SETTINGS);
-            notes.addAll(instant.notes(draft.replayedBytes()));
+            int postgres = draft.backup().cluster().postgres();
+            settings.removeAll(InstantPlan.settings(postgres));
+            settings.addAll(InstantPlan.settings(postgres));
+            notes.addAll(instant.notes(draft.replayedBytes(), postgres));
         }
         addTablespacesAndDatabases();
         notes.addAll(others);

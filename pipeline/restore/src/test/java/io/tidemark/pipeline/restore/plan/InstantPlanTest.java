@@ -17,7 +17,7 @@ final class InstantPlanTest {
     @ParameterizedTest
     @CsvSource({"940, 160, false", "9300, 160, false", "940, 1120, true", "9300, 1120, false", "9300, 4000, true"})
     void instantIsCalledSlower_ifTheReplayOutweighsTheFiles(long filesMiB, long walMiB, boolean isSlower) {
-        assertThat(new InstantPlan(INSTANT, filesMiB << 20, 0).notes(walMiB << 20))
+        assertThat(new InstantPlan(INSTANT, filesMiB << 20, 0).notes(walMiB << 20, 17))
                 .filteredOn(note -> note.text().contains("the slower way"))
                 .hasSize(isSlower ? 1 : 0);
     }

@@ -1,13 +1,8 @@
 package io.tidemark.pipeline.engine.operation.filling;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.sequential;
-import static java.util.Objects.requireNonNullElse;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.Progress;
@@ -22,28 +17,20 @@ import io.tidemark.pipeline.filling.DirectoryUsers;
 import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingRecord;
 import io.tidemark.pipeline.filling.FillingStatus;
-import io.tidemark.pipeline.filling.FillingTrouble;
 import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.host.OwnFile;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.instant.FileSystemProgram;
-import io.tidemark.pipeline.restore.instant.Filler;
-import io.tidemark.pipeline.restore.instant.FillerMeans;
-import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.sinks.FirstFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -233,15 +220,7 @@ public final class FillingOperation {
             // The file system of Tidemark 1.3.0 also mounts a stray filling. Without pages, it never exchanges that.
             filling.requireNotStray();
             if (!filling.isFilled()) {
-                try {
-                    fill(filling.record());
-                } catch (TidemarkException failure) {
-                    // The cause of an outage is saved already, and says more than this failure.
-                    FillingTrouble known = filling.trouble();
-                    filling.save(new FillingTrouble(
-                            requireNonNullElse(known.problem(), failure.getMessage()), known.damaged()));
-                    throw failure;
-                }
+                new FillerRun(site, filling, repositories).run();
             }
             pause(BEFORE_UNMOUNT);
             detach();
@@ -251,44 +230,6 @@ public final class FillingOperation {
                             .orElseGet(() -> Event.of(ENDED)));
             return List.of();
         });
-    }
-
-    private void fill(FillingRecord record) throws IOException {
-        FillingClaims claims = repositories.apply(record);
-        Site configured = claims.site();
-        List<Repository> opened = new CopyOnWriteArrayList<>();
-        Map<String, Mono<RestoreSource>> sources = new LinkedHashMap<>();
-        claims.beginningWith(record.source())
-                .forEach(repository -> sources.put(
-                        repository.name(),
-                        Mono.defer(() -> claims.opening().apply(repository))
-                                .doOnNext(opened::add)
-                                .map(RestoreSource::of)));
-        Configuration configuration = configured.configuration();
-        FillerMeans means = new FillerMeans(
-                RestoreOperation.reading(configuration),
-                RestoreOperation.memoryBytes(configuration),
-                configured.cpu(),
-                site.files(),
-                site.clock(),
-                site.events());
-        Filler filler = new Filler(filling, sources, means);
-        try {
-            // The restore has claimed the backup in one repository only. No claim may be put after the release, so both
-            // steps end first.
-            awaitDone(Mono.when(
-                            sequential(() -> {
-                                claims.claimInAll(record.claim(), filling.dataDirectory());
-                                return true;
-                            }),
-                            sequential(() -> {
-                                filler.run();
-                                return true;
-                            }))
-                    .onErrorMap(FirstFailure::of));
-        } finally {
-            opened.forEach(Repository::close);
-        }
     }
 
     private void detach() throws IOException {
