@@ -34,6 +34,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ record Instance(Cluster cluster, Fuse fuse, PostgresServer server) {
     }
 
     FillingStatus status() {
-        return FillingStatus.of(data());
+        return FillingStatus.at(data(), Clock.systemUTC().instant());
     }
 
     Path own(String name) {

@@ -34,7 +34,8 @@ public record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<Se
                         waiting().singleOptional(),
                         server.onErrorComplete().map(ServerState::archiver).singleOptional(),
                         Mono.justOrEmpty(cluster.dataDirectory())
-                                .flatMap(directory -> Mono.fromCallable(() -> FillingStatus.of(directory))
+                                .flatMap(directory -> Mono.fromCallable(() -> FillingStatus.at(
+                                                directory, access.clock().instant()))
                                         .subscribeOn(files))
                                 .singleOptional())
                 .map(seen -> new Observation.Wal(

@@ -9,7 +9,6 @@ import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,8 +68,13 @@ public record FillingStatus(
         damagedFiles = List.copyOf(damagedFiles);
     }
 
-    /** Blocks. */
+    /** Does the same as {@link #at}, but does not ask for how long no page has arrived. */
     public static FillingStatus of(Path dataDirectory) {
+        return at(dataDirectory, Instant.EPOCH);
+    }
+
+    /** Blocks. */
+    public static FillingStatus at(Path dataDirectory, Instant now) {
         FillingDirectory filling = new FillingDirectory(dataDirectory);
         if (filling.isStray()) {
             return new FillingStatus(dataDirectory, State.STRAY, null, null, 0, 0, null, List.of());
@@ -87,7 +91,7 @@ public record FillingStatus(
             return stopped(dataDirectory, withoutLink.get());
         }
         try {
-            return filling.exists() && !filling.isFilled() ? unfinished(filling) : filled(filling);
+            return filling.exists() && !filling.isFilled() ? unfinished(filling, now) : filled(filling);
         } catch (IOException | TidemarkException unreadable) {
             // The filling may have ended while its files were read.
             return !filling.exists() || filling.isFilled()
@@ -112,7 +116,7 @@ public record FillingStatus(
                 List.of());
     }
 
-    private static FillingStatus unfinished(FillingDirectory filling) throws IOException {
+    private static FillingStatus unfinished(FillingDirectory filling, Instant now) throws IOException {
         FillingRecord record = filling.record();
         PageMap map = filling.map();
         FillingTrouble trouble = filling.trouble();
@@ -137,13 +141,7 @@ public record FillingStatus(
                 record.started(),
                 map.bytes(),
                 missing.get() * map.pageBytes(),
-                process.isPresent()
-                        ? FillingStall.cause(
-                                filling,
-                                process.getAsLong(),
-                                expected,
-                                Clock.systemUTC().instant())
-                        : null,
+                process.isPresent() ? FillingStall.cause(filling, process.getAsLong(), expected, now) : null,
                 damaged);
     }
 }

@@ -88,7 +88,7 @@ final class ClusterWatch {
                         Mono.fromCallable(() -> WalDirectory.read(data))
                                 .doOnNext(found -> {
                                     wal.add(clock.instant(), found);
-                                    filling = FillingStatus.of(data);
+                                    filling = FillingStatus.at(data, clock.instant());
                                 })
                                 .subscribeOn(files),
                         OFTEN,

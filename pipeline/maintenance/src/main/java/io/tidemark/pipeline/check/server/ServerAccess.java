@@ -39,6 +39,10 @@ public final class ServerAccess {
         this.clock = clock;
     }
 
+    public Clock clock() {
+        return clock;
+    }
+
     /** Returns the state of the server. Uses a connection of its own. Fails as {@link PostgresClient#connect}. */
     public Mono<ServerState> state() {
         return Mono.usingWhen(

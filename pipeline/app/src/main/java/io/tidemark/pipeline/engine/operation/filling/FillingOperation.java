@@ -93,7 +93,7 @@ public final class FillingOperation {
     }
 
     public FillingStatus status() {
-        return FillingStatus.of(filling.dataDirectory());
+        return FillingStatus.at(filling.dataDirectory(), site.clock().instant());
     }
 
     /** Returns the processes that keep the filling from its end, or that still need {@code tidemark-fs} after it. */

@@ -151,7 +151,7 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
         Observation.Unstored unstored = wal == null
                 ? null
                 : awaitOptional(new WalOperations(site, cluster).unstored(seen)).orElse(null);
-        FillingStatus filling = wal == null ? null : FillingStatus.of(requireNonNull(cluster.dataDirectory()));
+        FillingStatus filling = wal == null ? null : FillingStatus.at(requireNonNull(cluster.dataDirectory()), now);
         return Health.of(new Observation(
                 Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal, filling), seen, unstored, List.of()));
     }
