@@ -34,6 +34,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ record Instance(Cluster cluster, Fuse fuse, PostgresServer server) {
     }
 
     FillingStatus status() {
-        return FillingStatus.of(data());
+        return FillingStatus.at(data(), Clock.systemUTC().instant());
     }
 
     Path own(String name) {
@@ -90,7 +91,8 @@ record Instance(Cluster cluster, Fuse fuse, PostgresServer server) {
     void finish(String... options) throws IOException {
         assertThat(filling(Stream.concat(Stream.of("--fill", "--wait"), Stream.of(options))
                         .toArray(String[]::new)))
-                .contains("is an ordinary data directory");
+                .containsAnyOf("is an ordinary data directory", "backups can be taken");
+        assertThat(status().state()).isEqualTo(FillingStatus.State.FINISHED);
         assertThat(Files.isDirectory(data().resolve("base"), LinkOption.NOFOLLOW_LINKS))
                 .isTrue();
         assertThat(data().resolve(FillingDirectory.NAME)).doesNotExist();

@@ -129,13 +129,13 @@ public final class MadeWal {
         return new MadeWal(new Lsn(segmentBytes), segmentBytes, blockBytes, magic);
     }
 
-    /** Returns the position of the first byte. */
     /** Must be called before the first record. */
     public MadeWal ofSystem(long identifier) {
         system = identifier;
         return this;
     }
 
+    /** Returns the position of the first byte. */
     public Lsn start() {
         return start;
     }
