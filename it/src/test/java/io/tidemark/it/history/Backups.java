@@ -59,7 +59,7 @@ final class Backups {
                                 ? 1
                                 : 2));
         if (history.backups().size() % 3 == 1) {
-            words.addAll(List.of("--set", "cluster.prod.backup.exclude=log,notes"));
+            words.addAll(List.of("--set", UserFiles.EXCLUDED));
         }
         List<String> way =
                 history.oneOf(List.of(List.<String>of(), List.of("--full"), List.of("--read", "connection")));
@@ -74,6 +74,7 @@ final class Backups {
                 .strip();
         history.note("backup " + label + " by the Java API");
         history.backups().put(label, history.ledger().head());
+        history.settings().backedUp(label, history.production().data());
     }
 
     /** A part of template0 is away while a backup runs. No session uses that database, so production does not notice it. */

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /** One history while it runs: it draws steps, and holds what they share. */
 final class History {
@@ -24,6 +25,7 @@ final class History {
     private final List<String> log;
     private final List<Era> endedEras = new ArrayList<>();
     private final Map<String, List<String>> holds = new LinkedHashMap<>();
+    private final OriginSettings settings = new OriginSettings();
     private Era era;
     private boolean wasRolledBack;
     private boolean keyWasLost;
@@ -138,6 +140,10 @@ final class History {
         return holds;
     }
 
+    OriginSettings settings() {
+        return settings;
+    }
+
     void keyWasLost() {
         keyWasLost = true;
     }
@@ -225,6 +231,9 @@ final class History {
                             : "\n        " + outcome.errors().strip()));
         }
         assertThat(outcome.exit()).as(outcome.said()).isNotEqualTo(70);
+        if (Set.of("backup", "setup").contains(words.get(0))) {
+            settings.noteNewBackups(outcome.said(), production.data());
+        }
         return outcome;
     }
 

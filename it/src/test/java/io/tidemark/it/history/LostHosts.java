@@ -79,6 +79,7 @@ final class LostHosts {
                 cluster.product().withConfiguration(Path.of("/dev/null")).run("restore", words.toArray(String[]::new));
         history.lastPlan(outcome.said());
         assertThat(outcome.exit()).as(outcome.said()).isZero();
+        history.settings().requireKept(production.data(), words, outcome.said(), history.layout());
         // The test's own way to start a server knows its port.
         production.stop();
         new Restores(history).goOnAt(target);

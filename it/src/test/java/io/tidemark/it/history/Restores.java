@@ -12,27 +12,25 @@ import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The steps that restore, and the two rules that every restore must keep:
+ * The steps that restore, and the rules that every restore must keep:
  * <ul>
  * <li>After exit code 0 the server starts, has exactly the ledger's rows for the target, and passes amcheck. A refusal leaves the
  * directories as they were.
  * <li>What {@code info} calls recoverable is not refused.
+ * <li>{@link UserFiles} and {@link OriginSettings}.
  * </ul>
  */
 final class Restores {
@@ -258,15 +256,25 @@ final class Restores {
         boolean mayMeetAGap = isCopy && mayMeetAGap(history, target);
         List<String> words = new ArrayList<>(List.of("restore"));
         words.addAll(options);
-        Map<Path, String> before = listing(directories);
+        if (options.contains("--delta")) {
+            words.addAll(List.of("--set", UserFiles.EXCLUDED));
+        }
+        UserFiles ofUser = UserFiles.in(production, directories.get(0));
+        Map<Path, String> before = UserFiles.listing(directories);
         while (true) {
             Programs.Outcome outcome = history.tidemark(words);
             if (outcome.succeeded()) {
                 history.note("expected: " + target.expected());
                 history.lastPlan(outcome.said());
+                ofUser.requireKept();
+                if (!options.contains("--dry-run")) {
+                    history.settings().requireKept(directories.get(0), words, outcome.said(), history.layout());
+                }
                 return true;
             }
-            assertThat(listing(directories)).as("the files after a refusal").isEqualTo(before);
+            assertThat(UserFiles.listing(directories))
+                    .as("the files after a refusal")
+                    .isEqualTo(before);
             Matcher tablespace = TABLESPACE_HINT.matcher(outcome.errors());
             Matcher inTheWay = MOVE_HINT.matcher(outcome.errors());
             if (tablespace.find() && words.stream().noneMatch(word -> word.startsWith(tablespace.group(1) + "="))) {
@@ -274,7 +282,7 @@ final class Restores {
             } else if (inTheWay.find()) {
                 Path files = Path.of(inTheWay.group(1));
                 Files.move(files, production.cluster().directory().resolve(production.newName("moved")));
-                before = listing(directories);
+                before = UserFiles.listing(directories);
             } else if (KeyProviders.wasStoredWithoutKey(history, outcome)) {
                 return false;
             } else if (!KeyProviders.advised(history, words, outcome).isEmpty()) {
@@ -320,21 +328,6 @@ final class Restores {
                 && outcome.errors().contains("--system-identifier")
                 && !words.contains("--system-identifier")
                 && Stream.of("--time", "--lsn", "--xid").anyMatch(words::contains);
-    }
-
-    /** Returns the size and the time of the last change of everything in these directories. */
-    private static Map<Path, String> listing(List<Path> directories) throws IOException {
-        Map<Path, String> listing = new TreeMap<>();
-        for (Path directory : directories.stream().filter(Files::exists).toList()) {
-            try (Stream<Path> all = Files.walk(directory)) {
-                for (Path path : all.toList()) {
-                    BasicFileAttributes found =
-                            Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-                    listing.put(path, found.size() + " " + found.lastModifiedTime());
-                }
-            }
-        }
-        return listing;
     }
 
     /**

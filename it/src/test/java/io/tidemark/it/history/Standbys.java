@@ -130,7 +130,9 @@ final class Standbys {
         new Thread(backup, "backup-of-standby").start();
         while (true) {
             try {
-                Backups.record(history, backup.get(30, TimeUnit.SECONDS));
+                Programs.Outcome outcome = backup.get(30, TimeUnit.SECONDS);
+                Backups.record(history, outcome);
+                history.settings().backedUp(Cluster.label(outcome), standby.dataDirectory());
                 return;
             } catch (TimeoutException running) {
                 Cluster.archiveEverything(history.production().session());

@@ -7,6 +7,8 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -65,7 +67,10 @@ final class RestoredStandbyTest {
                         "the history file is archived");
             }
             first.stopAtOnce();
+            Path log = Files.writeString(cluster.newDirectory("data/log").resolve("monday.log"), "why it died");
+            Files.setOwner(log, Files.getOwner(first.dataDirectory()));
             rejoin(cluster, first, second, ledger, archived);
+            assertThat(log).hasContent("why it died");
         }
     }
 
@@ -78,6 +83,7 @@ final class RestoredStandbyTest {
             "--standby",
             "--delta",
             "--verbose",
+            "--set=cluster.prod.backup.exclude=log",
             "--primary",
             cluster.connection(primary)
         };

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.server.AuthenticationFiles;
 import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.server.InheritedSettings;
 import io.tidemark.pipeline.restore.server.RemovedSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +85,10 @@ public final class OwnFiles {
         plan.config().write(plan.places().root());
         String heading = "by tidemark restore of backup " + plan.backup() + ", " + UtcTime.format(clock.instant());
         AutoConf.Rewritten conf = AutoConf.rewrite(
-                read(RestoredPaths.AUTO_CONF.under(plan.places().root())), plan.settings(), heading);
+                read(RestoredPaths.AUTO_CONF.under(plan.places().root())),
+                plan.settings(),
+                InheritedSettings.unwantedIn(plan.request().destination()),
+                heading);
         List<Note> remarks = new ArrayList<>();
         conf.removed().forEach(line -> remarks.add(RemovedSettings.note(line, plan.settings(), plan.notes())));
         AuthenticationFiles moved = new AuthenticationFiles(

@@ -369,6 +369,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                             filling));
         } else if (started != null) {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
+            RestoreText.showArchiving(context, started);
             if (filling != null) {
                 RestoreText.showFilling(context, filling);
             }

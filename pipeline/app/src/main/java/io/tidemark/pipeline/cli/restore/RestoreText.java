@@ -8,9 +8,12 @@ import io.tidemark.pipeline.daemon.units.ServerService;
 import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.filling.FillingStatus;
 import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
+import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -65,10 +68,25 @@ record RestoreText(boolean verbose) {
 
     /** @param command starts the server, if it has no unit of systemd */
     static void showStart(Output report, RestorePlan plan, String command) {
+        Destination destination = plan.request().destination();
+        if (destination.lineage() == Destination.Lineage.SAME_CLUSTER && destination.standby() == null) {
+            report.println(
+                    "note        archive_command may be as old as the backup. When the server is promoted, prove that it archives: `tidemark check`");
+        }
         report.println("next        start PostgreSQL, which "
                 + (plan.request().destination().standby() == null ? "recovers to the target:" : "stays a standby:"));
         report.println(Printable.of(
                 "            " + ServerService.of(plan.directory()).start().orElse(command)));
+    }
+
+    static void showArchiving(CommandContext context, ServerStart.Started started) {
+        ArchiveProof.Archiving archiving = started.archiving();
+        if (archiving != null) {
+            boolean works = archiving.state() == ArchiveProof.State.WORKS;
+            context.console()
+                    .report(works ? Weight.GOOD : Weight.NEEDS_A_PERSON)
+                    .println(Printable.of((works ? "archiving   works: " : "WARNING     ") + archiving.text()));
+        }
     }
 
     static void showFilling(CommandContext context, FillingStatus filling) {

@@ -5,7 +5,9 @@ import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -14,11 +16,14 @@ import io.tidemark.pipeline.restore.start.RecoveryWatch;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
+import io.tidemark.sinks.ObjectStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -98,8 +103,18 @@ final class StartOptions {
                 "replay", context.console(), context.clock(), context.site().cpu());
         ServerStart.Access access = new ServerStart.Access(
                 context.site().postgres(), Objects.toString(context.cluster().connection(), ""), System.getenv());
-        return progress.shownDuring(
-                () -> start.run(plan, new RecoveryWatch(plan, context.clock(), context.files()), access, progress));
+        ArchiveProof proof = new ArchiveProof(() -> required(context), context.files());
+        return progress.shownDuring(() ->
+                start.run(plan, new RecoveryWatch(plan, context.clock(), context.files()), access, proof, progress));
+    }
+
+    private static Map<String, ObjectStore> required(CommandContext context) {
+        Map<String, ObjectStore> stores = new TreeMap<>();
+        context.configuration().repositories(List.of()).stream()
+                .filter(RepositorySettings::required)
+                .forEach(repository ->
+                        stores.put(repository.name(), context.site().store(context.cluster(), repository)));
+        return stores;
     }
 
     List<String> lines(ServerStart.Started started) {

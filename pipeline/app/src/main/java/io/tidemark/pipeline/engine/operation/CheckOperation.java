@@ -24,6 +24,7 @@ import io.tidemark.pipeline.check.recovery.LockProbe;
 import io.tidemark.pipeline.check.recovery.OldKeysProbe;
 import io.tidemark.pipeline.check.recovery.TdeFormatProbe;
 import io.tidemark.pipeline.check.recovery.TimelineProbe;
+import io.tidemark.pipeline.check.replication.HiddenSettingsProbe;
 import io.tidemark.pipeline.check.replication.PromotionProbe;
 import io.tidemark.pipeline.check.replication.SlotProbe;
 import io.tidemark.pipeline.check.replication.StandbyProbe;
@@ -191,6 +192,7 @@ public final class CheckOperation {
         run.add(TdeProbe.NAME, new TdeProbe(state.access(), server));
         run.add(ReplicationProbe.NAME, new ReplicationProbe(state.access(), server));
         run.add(SlotProbe.NAME, new SlotProbe(state.access(), server, cluster.receive()));
+        run.add(HiddenSettingsProbe.NAME, new HiddenSettingsProbe(state.access(), server));
         PrincipalKeys principals = site.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
         run.add(
                 "data directory",

@@ -109,7 +109,7 @@ public final class RestoreOperation implements AutoCloseable {
         creation.requireOutside(request.destination().directory());
         RestorePlan plan;
         try {
-            plan = restore.plan(request, offers(), systemChoice());
+            plan = restore.plan(request.keeping(cluster.excluded()), offers(), systemChoice());
         } catch (RefusedForSafety refused) {
             // A target may be out of reach only because the cluster has moved.
             showNotices();

@@ -1,5 +1,5 @@
 /**
- * Probes of replication slots, and of the receiver that streams WAL through one.
+ * Probes of replication slots, of the receiver that streams WAL through one, and of the settings of a standby.
  * Start with {@link io.tidemark.pipeline.check.replication.SlotProbe}.
  * Source: docs/operate/receive.md.
  */

@@ -271,10 +271,13 @@ public final class ConfigurationPlanner {
     public static Optional<String> onThisHost(Destination destination, Path root) throws IOException {
         Path cluster =
                 new DebianClusters(destination.config().debian()).of(root).orElse(null);
-        return cluster == null
-                ? Optional.empty()
-                : Optional.of(ServerConfiguration.read(cluster.resolve(StoredConfiguration.SETTINGS)).entries().stream()
-                        .map(entry -> entry.name() + " = '" + entry.value().replace("'", "''") + "'\n")
-                        .collect(Collectors.joining()));
+        return cluster == null ? Optional.empty() : Optional.of(textOf(cluster.resolve(StoredConfiguration.SETTINGS)));
+    }
+
+    /** Returns the settings of a file on this host and of all that it includes, one in each line. */
+    public static String textOf(Path file) throws IOException {
+        return ServerConfiguration.read(file).entries().stream()
+                .map(entry -> entry.name() + " = '" + entry.value().replace("'", "''") + "'\n")
+                .collect(Collectors.joining());
     }
 }

@@ -10,7 +10,6 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.InstantRecovery;
 import io.tidemark.pipeline.restore.request.Note;
-import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,15 +26,6 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
 
     /** Below this much WAL, the difference is a few seconds. */
     private static final long LEAST_WAL_BYTES = 256 << 20;
-
-    /**
-     * With {@code recovery_prefetch}, replay would fetch the pages that it is about to overwrite. The map becomes durable with the server's
-     * {@code fsync}: without that call, old pages would come back after a crash. They are always set, because a backup may lack configuration files.
-     */
-    static final List<ServerSetting> SETTINGS = List.of(
-            new ServerSetting("recovery_prefetch", "off"),
-            new ServerSetting("fsync", "on"),
-            new ServerSetting("recovery_init_sync_method", "fsync"));
 
     /** Reads the manifest once more. Returns null for an ordinary restore. */
     static @Nullable InstantPlan of(Destination destination, Draft draft, DatabaseChoice databases) {
@@ -78,7 +68,7 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
                     + " of files");
         }
         notes.add(
-                "postgresql.auto.conf sets fsync, recovery_init_sync_method and recovery_prefetch: keep them until the filling has ended");
+                "postgresql.auto.conf sets fsync, recovery_init_sync_method and recovery_prefetch: keep them; the filling takes them out when it ends");
         return SERVER.of(notes);
     }
 }

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Says what applications miss on a server that takes its origin's place, although all commits are back. Blocks. */
@@ -25,10 +25,13 @@ public final class LostState {
         if (destination.lineage() != Destination.Lineage.SAME_CLUSTER) {
             return notes;
         }
-        SortedSet<String> slots = logicalSlots(plan);
-        if (!slots.isEmpty()) {
-            notes.add("the old cluster's logical replication slots are lost: " + named(slots)
+        Optional<SortedSet<String>> slots = logicalSlots(plan);
+        if (slots.isPresent() && !slots.get().isEmpty()) {
+            notes.add("the old cluster's logical replication slots are lost: " + named(slots.get())
                     + ". Create them again, and let their consumers copy the data anew");
+        } else if (slots.isEmpty() && destination.standby() == null) {
+            notes.add("if the origin had logical replication slots, they are lost, because no backup has them."
+                    + " Create them again, and let their consumers copy the data anew");
         }
         if (destination.standby() != null) {
             return notes;
@@ -54,13 +57,18 @@ public final class LostState {
                 + (names.size() > MOST_NAMED ? " and " + (names.size() - MOST_NAMED) + " more" : "");
     }
 
-    /** No backup has slots, so only the cluster that is replaced knows them. */
-    private static SortedSet<String> logicalSlots(RestorePlan plan) {
+    /** No backup has slots, so only the cluster that is replaced knows them. Empty if that is gone. */
+    private static Optional<SortedSet<String>> logicalSlots(RestorePlan plan) {
         try {
             List<Path> old = OldDirectory.clustersAt(plan.request().destination(), plan.directory());
-            return old.isEmpty() ? new TreeSet<>() : SlotFiles.logical(old.get(0));
+            // A cluster that an earlier restore has renamed is not the one that was lost, so it cannot show that there
+            // were none.
+            return old.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(SlotFiles.logical(old.get(0)))
+                            .filter(names -> !names.isEmpty() || old.get(0).equals(plan.directory()));
         } catch (IOException lostToo) {
-            return new TreeSet<>();
+            return Optional.empty();
         }
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.request.Destination;
@@ -19,36 +20,30 @@ import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.server.AutoConf;
 import io.tidemark.pipeline.restore.server.CopyConfiguration;
+import io.tidemark.pipeline.restore.server.FillingSettings;
+import io.tidemark.pipeline.restore.server.InheritedSettings;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.server.SummarizerSetting;
+import io.tidemark.pipeline.restore.server.TemporarySettings;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects how the restored server is configured, and what the user should know before the restore begins. One use.
  */
 final class ServerPlan {
-
-    private static final Set<String> FOR_RECOVERY_ONLY = Set.of(
-            "max_connections",
-            "max_worker_processes",
-            "max_wal_senders",
-            "max_prepared_transactions",
-            "max_locks_per_transaction",
-            "recovery_prefetch",
-            "ignore_invalid_pages",
-            "wal_recycle");
 
     private final RestoreRequest request;
     private final Draft draft;
@@ -90,6 +85,11 @@ final class ServerPlan {
         /** Returns the configuration files, or none if they cannot be read now. */
         List<String> knownConfiguration() {
             return configuration == null ? List.of() : configuration;
+        }
+
+        /** Returns the backup's {@code postgresql.auto.conf}; empty if it has none, or that cannot be read now. */
+        String autoConf() {
+            return configuration != null && survey.hasAutoConf() ? configuration.get(configuration.size() - 1) : "";
         }
     }
 
@@ -142,8 +142,6 @@ final class ServerPlan {
         settings.addAll(summarizer.settings());
         notes.addAll(Note.about(summarizer.settings(), summarizer.notes()));
         if (instant != null) {
-            settings.removeAll(InstantPlan.SETTINGS);
-            settings.addAll(InstantPlan.SETTINGS);
             notes.addAll(instant.notes(draft.replayedBytes()));
         }
         addTablespacesAndDatabases();
@@ -159,7 +157,10 @@ final class ServerPlan {
         if (restoreCommand.readsEarlierState()) {
             keepFromArchiving();
         }
-        noteWhatStays();
+        keepOnlyWhileNeeded(sources(root, ofHost.stream().toList()));
+        if (instant != null) {
+            settings = FillingSettings.addedTo(settings, contents.autoConf());
+        }
     }
 
     private SummarizerSetting.Recovery forSummarizer(KeptWal wal) {
@@ -177,20 +178,39 @@ final class ServerPlan {
                 : Optional.empty();
     }
 
-    /** A line in {@code postgresql.auto.conf} wins over all other files, for good. */
-    private void noteWhatStays() {
-        List<String> names = settings.stream()
-                .map(ServerSetting::name)
-                .filter(FOR_RECOVERY_ONLY::contains)
-                .distinct()
-                .toList();
-        if (!names.isEmpty() && request.destination().lineage() == Destination.Lineage.SAME_CLUSTER) {
-            notes.add(SERVER.of(
-                    "only recovery needs these settings in postgresql.auto.conf, where they hide those of all other files. When the server is promoted, run: "
-                            + names.stream()
-                                    .map(name -> "ALTER SYSTEM RESET " + name + ";")
-                                    .collect(Collectors.joining(" "))));
+    /** A line in {@code postgresql.auto.conf} wins over all other files, so none is written without need, or stays longer than needed. */
+    private void keepOnlyWhileNeeded(InheritedSettings.Sources sources) {
+        InheritedSettings inherited = InheritedSettings.of(request.destination(), settings, sources);
+        settings = inherited.settings();
+        notes.addAll(SERVER.of(inherited.notes()));
+        if (!request.destination().isScratch()) {
+            TemporarySettings temporary = TemporarySettings.of(settings, inherited.overrides(), contents.autoConf());
+            settings = temporary.settings();
+            notes.addAll(SERVER.of(temporary.notes()));
         }
+    }
+
+    private InheritedSettings.Sources sources(Path root, List<String> ofDebian) throws IOException {
+        List<String> files = contents.knownConfiguration();
+        List<String> ofBackup =
+                files.subList(0, Math.max(0, files.size() - (contents.survey().hasAutoConf() ? 1 : 0)));
+        List<String> ofHost = new ArrayList<>(ofDebian);
+        // The restore keeps a link to a file of this host, or makes it again.
+        Path link = RestoredPaths.CONF.under(root);
+        Path linked = Files.isSymbolicLink(link)
+                ? Files.readSymbolicLink(link)
+                : contents.survey().configurationLinks().get(RestoredPaths.CONF);
+        if (linked != null && Files.isReadable(root.resolve(linked))) {
+            ofHost.add(ConfigurationPlanner.textOf(root.resolve(linked)));
+        }
+        // Only the stored configuration has the text of included files.
+        boolean lacksIncludes = contents.survey().storedConfiguration().isEmpty()
+                && Stream.of("include", "include_if_exists", "include_dir")
+                        .anyMatch(name -> AutoConf.line(name, files).isPresent());
+        InheritedSettings.Known known = contents.configuration() == null || lacksIncludes
+                ? InheritedSettings.Known.PARTS
+                : ofBackup.isEmpty() && ofHost.isEmpty() ? InheritedSettings.Known.BACKUP : InheritedSettings.Known.ALL;
+        return new InheritedSettings.Sources(ofBackup, ofHost, known);
     }
 
     /** The server cannot see which timelines were begun since that time, so it may choose a number that is taken. */
@@ -222,7 +242,7 @@ final class ServerPlan {
             // without this setting recovery ends in a panic. PostgreSQL 17, CheckTablespaceDirectory (xlogrecovery.c)
             settings.add(new ServerSetting("allow_in_place_tablespaces", "on"));
             notes.add(SERVER.of(
-                    "tablespaces are in the data directory: PostgreSQL will warn of unexpected directories in pg_tblspc, and its hint"
+                    "tablespaces are in the data directory, so allow_in_place_tablespaces is on: PostgreSQL will warn of unexpected directories in pg_tblspc, and its hint"
                             + " says to remove them; do not remove them, they hold tables"));
         }
         notes.addAll(SERVER.of(contents.databases().notes()));

@@ -16,8 +16,8 @@ record StandbyPlan(Standby standby, Draft draft) {
     private static final String TIMELINE = "recovery_target_timeline";
 
     /**
-     * Returns the settings without any target. The connection and the slot are always set, because a backup of a standby has that
-     * standby's own.
+     * Returns the settings without any target. The connection and the slot are empty unless the user has named them;
+     * {@link io.tidemark.pipeline.restore.server.InheritedSettings} decides whether such a line is needed.
      *
      * @param stop where a recovery would need a target to stay on its timelines, which a standby must not have; null if it needs none
      */

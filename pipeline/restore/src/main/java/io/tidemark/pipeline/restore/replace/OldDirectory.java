@@ -60,13 +60,15 @@ public final class OldDirectory {
 
     private final Path root;
     private final ManifestSurvey backup;
+    private final ExcludedFiles excluded;
     private final Set<Path> mountPoints;
     private final int user;
     private final Set<FilePath> kept = new TreeSet<>();
 
-    private OldDirectory(Path root, ManifestSurvey backup) throws IOException {
+    private OldDirectory(Path root, ManifestSurvey backup, OldCluster old) throws IOException {
         this.root = root;
         this.backup = backup;
+        this.excluded = new ExcludedFiles(old.excluded(), backup);
         this.mountPoints = mountPointsIn(root);
         this.user = TargetDirectory.ownUser();
     }
@@ -131,7 +133,7 @@ public final class OldDirectory {
             links.putAll(backup.configurationLinks());
         }
         if (start == DirectoryState.STOPPED_CLUSTER) {
-            kept.addAll(new OldDirectory(root, backup).writtenOver(places, rings));
+            kept.addAll(new OldDirectory(root, backup, destination.old()).writtenOver(places, rings));
             links.keySet().removeAll(kept);
             // A file may have taken the place of the link since the backup, and the backup has nothing to replace it
             // with.
@@ -142,7 +144,7 @@ public final class OldDirectory {
         } else if (destination.onto() == Destination.Onto.RENAMED_CLUSTER) {
             for (Path cluster :
                     RenamedCluster.clustersAt(root).stream().limit(1).toList()) {
-                links.putAll(new OldDirectory(cluster, backup).renamed());
+                links.putAll(new OldDirectory(cluster, backup, destination.old()).renamed());
             }
         }
         return new KeptFiles(kept, links, wal.paths(backup));
@@ -244,7 +246,9 @@ public final class OldDirectory {
         }
         if (Files.isSymbolicLink(entry)) {
             link(entry, path, places);
-        } else if (isStranger(path) || (mountPoints.contains(entry) && !(inBackup && isData(path)))) {
+        } else if (isStranger(path)
+                || (!isData(path) && !isWrittenByRestore(path) && excluded.has(entry, path))
+                || (mountPoints.contains(entry) && !(inBackup && isData(path)))) {
             keep(entry, path, places);
         } else {
             requireOwn(entry);

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.request;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -156,6 +157,12 @@ public record Destination(
     Destination withAction(Action other) {
         return new Destination(
                 directory, locations, onto, old, lineage, other, standby, keys, config, becomes, instant);
+    }
+
+    Destination keeping(List<String> excluded) {
+        OldCluster other = new OldCluster(old.walFrom(), old.consents(), excluded);
+        return new Destination(
+                directory, locations, onto, other, lineage, action, standby, keys, config, becomes, instant);
     }
 
     public Destination with(ConfigChoice other) {

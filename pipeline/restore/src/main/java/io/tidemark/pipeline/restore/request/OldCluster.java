@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.request;
 
 import io.tidemark.pipeline.host.EnumWord;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param walFrom a directory with WAL that has survived its data directory, absolute; null if there is none
  * @param consents the refusals that the user has overruled
+ * @param excluded the paths of {@code backup.exclude}. No backup brings them back, so {@code --delta} keeps them
  */
-public record OldCluster(@Nullable Path walFrom, Set<Consent> consents) {
+public record OldCluster(@Nullable Path walFrom, Set<Consent> consents, List<String> excluded) {
     public static final OldCluster NOTHING_SAID = new OldCluster(null, Set.of());
 
     public enum Consent {
@@ -31,6 +33,11 @@ public record OldCluster(@Nullable Path walFrom, Set<Consent> consents) {
 
     public OldCluster {
         consents = Set.copyOf(consents);
+        excluded = List.copyOf(excluded);
+    }
+
+    public OldCluster(@Nullable Path walFrom, Set<Consent> consents) {
+        this(walFrom, consents, List.of());
     }
 
     public boolean allows(Consent consent) {

@@ -47,6 +47,11 @@ public record RestoreRequest(RecoveryGoal goal, Destination destination, OwnComm
                 command);
     }
 
+    /** Returns the same request for a cluster whose backups leave these paths out. */
+    public RestoreRequest keeping(List<String> excluded) {
+        return new RestoreRequest(goal, destination.keeping(excluded), command);
+    }
+
     public RestoreRequest with(RecoveryGoal other) {
         return new RestoreRequest(other, destination, command);
     }

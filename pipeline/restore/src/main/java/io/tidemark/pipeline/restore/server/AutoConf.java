@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Rewrites {@code postgresql.auto.conf} for the recovery. Settings that would contradict the new ones are removed: with two
@@ -18,8 +17,6 @@ import java.util.stream.Collectors;
  * (xlogrecovery.c).
  */
 public final class AutoConf {
-    /** A restore sets this only until recovery has ended, so the origin's own line must stay. The later line counts. */
-    static final String KEPT_WAL = "wal_keep_size";
 
     private static final Pattern NAME = Pattern.compile("\\s*([A-Za-z_][A-Za-z0-9_$.]*)(?:[\\s=].*|)", Pattern.DOTALL);
 
@@ -47,11 +44,11 @@ public final class AutoConf {
      * Removes old settings and appends the new ones.
      *
      * @param old the file in the backup; empty if there was none
-     * @param settings the new settings. Older lines with the same names are removed
+     * @param settings the new settings. Older lines with the same names are removed, unless they must count again later
+     * @param unwanted the names of further settings whose lines are removed
      * @param heading a comment above the new settings: one line without {@code #}
      */
-    public static Rewritten rewrite(byte[] old, List<ServerSetting> settings, String heading) {
-        Set<String> replaced = settings.stream().map(ServerSetting::name).collect(Collectors.toUnmodifiableSet());
+    public static Rewritten rewrite(byte[] old, List<ServerSetting> settings, Set<String> unwanted, String heading) {
         StringBuilder content = new StringBuilder(old.length + 1024);
         List<String> removed = new ArrayList<>();
         String text = new String(old, StandardCharsets.ISO_8859_1);
@@ -59,7 +56,7 @@ public final class AutoConf {
             int newline = text.indexOf('\n', at);
             int end = newline < 0 ? text.length() : newline;
             String line = text.substring(at, end);
-            if (isOurs(line, replaced)) {
+            if (isOurs(line, settings, unwanted)) {
                 removed.add(line.strip());
             } else {
                 content.append(line).append('\n');
@@ -74,9 +71,25 @@ public final class AutoConf {
         return new Rewritten(content.toString(), removed);
     }
 
-    private static boolean isOurs(String line, Set<String> replaced) {
+    /** The origin's own line for such a setting stays. The later line counts until it is taken out again. */
+    private static boolean isForAWhile(ServerSetting setting) {
+        return TemporarySettings.OF_RECOVERY.contains(setting.name()) || FillingSettings.NEEDED.contains(setting);
+    }
+
+    /** Returns whether a file gives a setting exactly this value. */
+    static boolean has(String file, ServerSetting setting) {
+        return line(setting.name(), List.of(file))
+                .map(AutoConf::value)
+                .filter(setting.value()::equals)
+                .isPresent();
+    }
+
+    private static boolean isOurs(String line, List<ServerSetting> settings, Set<String> unwanted) {
         String name = name(line);
-        return (replaced.contains(name) && !name.equals(KEPT_WAL))
+        return settings.stream()
+                        .anyMatch(one -> one.name().equals(name)
+                                && (!isForAWhile(one) || one.value().equals(value(line))))
+                || unwanted.contains(name)
                 || name.equals("recovery_target")
                 || name.startsWith("recovery_target_");
     }

@@ -10,10 +10,11 @@ import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** The settings in {@code postgresql.auto.conf} that lead the recovery, and that say whether the restored server archives. */
 public final class RecoverySettings {
-    private static final List<String> TARGETS = List.of(
+    static final List<String> TARGETS = List.of(
             "recovery_target",
             "recovery_target_lsn",
             "recovery_target_name",
@@ -89,17 +90,14 @@ public final class RecoverySettings {
 
     /**
      * Returns the settings of a recovery with one more, which keeps PostgreSQL from removing WAL that the old cluster has not
-     * archived. Until recovery has ended, checkpoints remove segments even if they wait to be archived. The setting is taken out
-     * again with the target. Source: PostgreSQL 17, {@code XLogArchiveCheckDone} (xlogarchive.c).
+     * archived. Until recovery has ended, checkpoints remove segments even if they wait to be archived. {@link TemporarySettings} takes
+     * it out again. Source: PostgreSQL 17, {@code XLogArchiveCheckDone} (xlogarchive.c).
      *
      * @param bytes the WAL from the first of these segments to the end of the recovery
      */
     public static List<ServerSetting> keepingWal(List<ServerSetting> settings, long bytes) {
-        String size = (bytes >> 10) + "kB";
-        String forget = FORGET_TARGET.replace("/d' ", "/d; /^" + AutoConf.KEPT_WAL + " = ." + size + ".$/d' ");
         List<ServerSetting> all = new ArrayList<>(settings);
-        all.replaceAll(one -> one.value().equals(FORGET_TARGET) ? new ServerSetting(one.name(), forget) : one);
-        all.add(new ServerSetting(AutoConf.KEPT_WAL, size));
+        all.add(new ServerSetting("wal_keep_size", (bytes >> 10) + "kB"));
         return all;
     }
 
@@ -125,6 +123,23 @@ public final class RecoverySettings {
                 all.add(one);
             }
         }
+        return all;
+    }
+
+    /**
+     * Returns the same settings, with a {@code recovery_end_command} that takes some more lines out. It knows a line by its name and its
+     * value, because {@code ALTER SYSTEM} drops comments. So a value that the user sets in the meantime stays.
+     *
+     * @param lines their values have only letters and digits
+     */
+    static List<ServerSetting> forgetting(List<ServerSetting> settings, List<ServerSetting> lines) {
+        String more = lines.stream()
+                .map(one -> "; /^" + one.name() + " = ." + one.value() + ".$/d")
+                .collect(Collectors.joining());
+        List<ServerSetting> all = new ArrayList<>(settings);
+        all.replaceAll(one -> one.name().equals("recovery_end_command")
+                ? new ServerSetting(one.name(), one.value().replace("/d' ", "/d" + more + "' "))
+                : one);
         return all;
     }
 

@@ -36,6 +36,7 @@ public final class RemovedSettings {
         return (value.isEmpty() && line.endsWith("''"))
                 || settings.stream()
                         .anyMatch(one -> one.name().equals(name) && one.value().equals(value))
+                || (name.equals(InheritedSettings.DELAY) && value.equals("0"))
                 || name.startsWith("recovery_target")
                 || (name.equals("restore_command") && value.contains("archive-get"))
                 || ofPlan.stream().anyMatch(note -> note.settings().contains(name));

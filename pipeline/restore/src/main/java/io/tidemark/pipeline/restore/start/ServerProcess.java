@@ -152,13 +152,22 @@ public final class ServerProcess {
         });
     }
 
+    /** Counts the lines with these words near the end of the log. */
+    long logged(String words) {
+        return logTail().lines().filter(line -> line.contains(words)).count();
+    }
+
     /** Returns the end of what the server has logged since its start. With {@code logging_collector}, it continues in {@code log}. */
-    List<String> lastLines() {
+    private String logTail() {
         String text = tail(log, logBegin);
         if (text.contains("logging collector")) {
             text += newestCollected().map(file -> tail(file, 0)).orElse("");
         }
-        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+        return text;
+    }
+
+    List<String> lastLines() {
+        List<String> lines = logTail().lines().filter(line -> !line.isBlank()).toList();
         return lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
     }
 

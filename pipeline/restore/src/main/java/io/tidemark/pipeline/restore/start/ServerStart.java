@@ -14,12 +14,14 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.postgres.ArchiverState;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
@@ -37,7 +39,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,13 +95,15 @@ public final class ServerStart {
      *
      * @param usableDatabases those that were tried, and work
      * @param notes what was not checked, and what is different from the origin
+     * @param archiving null unless the server runs in its origin's place
      */
     public record Started(
             @Json.Inline Recovered recovered,
             int port,
             Path log,
             List<String> usableDatabases,
-            @Message List<String> notes) {}
+            @Message List<String> notes,
+            @Json.IfPresent ArchiveProof.@Nullable Archiving archiving) {}
 
     /** Fails if the server could not be started after this plan, as far as that is known before anything is written. */
     public void requirePossible(RestorePlan plan) {
@@ -185,7 +191,7 @@ public final class ServerStart {
      *
      * @throws PostgresFailed also if one of its databases cannot be used. The server runs on then, for the sake of the others
      */
-    public Started run(RestorePlan plan, RecoveryWatch watch, Access access, Progress progress) {
+    public Started run(RestorePlan plan, RecoveryWatch watch, Access access, ArchiveProof proof, Progress progress) {
         Path file = log == null ? plan.directory().resolve("server.log") : log;
         List<String> words = words(plan);
         AtomicReference<ServerProcess> started = new AtomicReference<>();
@@ -202,13 +208,19 @@ public final class ServerStart {
         Path output = log == null ? command.debianLog(plan.directory()).orElse(file) : file;
         if (stay == Stay.UNTIL_PROMOTED) {
             watch.shutDown(started.get());
-            return new Started(recovered, Integer.parseInt(number), output, List.of(), List.of());
+            return new Started(recovered, Integer.parseInt(number), output, List.of(), List.of(), null);
         }
         DatabaseTrial.Outcome tried = tryDatabases(plan, started.get(), access);
+        ArchiveProof.Archiving archiving = plan.request().destination().lineage() == Destination.Lineage.SAME_CLUSTER
+                ? proof.of(plan, recovered.timeline(), failures(started.get(), access))
+                : null;
         if (!tried.unusable().isEmpty()) {
             List<String> details = new ArrayList<>();
             tried.unusable().forEach((database, why) -> details.add("database " + database + ": " + why));
             tried.notes().forEach(note -> details.add("note: " + note));
+            if (archiving != null && archiving.state() != ArchiveProof.State.WORKS) {
+                details.add("warning: " + archiving.text());
+            }
             throw new PostgresFailed(
                     "the server has reached the target and runs on port " + number + ", but "
                             + Plural.of(tried.unusable().size(), "database") + " cannot be used: "
@@ -219,20 +231,44 @@ public final class ServerStart {
                     details,
                     null);
         }
-        return new Started(recovered, Integer.parseInt(number), output, tried.usable(), tried.notes());
+        return new Started(recovered, Integer.parseInt(number), output, tried.usable(), tried.notes(), archiving);
     }
 
-    private static DatabaseTrial.Outcome tryDatabases(RestorePlan plan, ServerProcess server, Access access) {
-        // pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all.
-        List<DatabaseTrial.Login> logins = Stream.of(access.connection(), "")
+    /** Counts the failures of {@code archive_command}. A recovery resets the server's counter. */
+    private static LongSupplier failures(ServerProcess server, Access access) {
+        List<DatabaseTrial.Login> logins = new ArrayList<>(logins(server, access));
+        return () -> {
+            AtomicLong count = new AtomicLong();
+            while (!logins.isEmpty()) {
+                try {
+                    logins.get(0)
+                            .in(
+                                    databaseOf(access).orElse("postgres"),
+                                    session -> count.set(
+                                            await(ArchiverState.read(session)).failedCount()));
+                    return count.get();
+                } catch (TidemarkException refused) {
+                    logins.remove(0);
+                }
+            }
+            return server.logged("archive command failed");
+        };
+    }
+
+    /** pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all. */
+    private static List<DatabaseTrial.Login> logins(ServerProcess server, Access access) {
+        return Stream.of(access.connection(), "")
                 .distinct()
                 .map(connection -> loginOfTrial(server, new Access(access.client(), connection, access.environment())))
                 .toList();
+    }
+
+    private static DatabaseTrial.Outcome tryDatabases(RestorePlan plan, ServerProcess server, Access access) {
         List<String> first = Stream.concat(databaseOf(access).stream(), Stream.of("postgres", "template1"))
                 .filter(database -> !plan.databases().leftOut().containsValue(database))
                 .distinct()
                 .toList();
-        return new DatabaseTrial(plan, logins, DatabaseTrial.Purpose.SERVICE).run(first);
+        return new DatabaseTrial(plan, logins(server, access), DatabaseTrial.Purpose.SERVICE).run(first);
     }
 
     private static DatabaseTrial.Login loginOfTrial(ServerProcess server, Access access) {

@@ -105,9 +105,55 @@ final class OldDirectoryTest {
 
         restore(request());
 
-        Path kept = onto == Onto.STOPPED_CLUSTER ? data : scratch.resolve("data.old-20261127T080000Z");
+        Path kept = keptIn();
         assertThat(kept.resolve("server.key")).exists();
         assertThat(kept.resolve("pg_wal/saved/by hand")).exists();
+    }
+
+    @Test
+    void directoryThatTheBackupHasEmpty_keepsItsFiles_unlessTheServerReadsThem() throws IOException {
+        TestBackup.ofDirectory(STOPPED)
+                .directory("conf.d")
+                .directory("log")
+                .directory("pg_stat_tmp")
+                .store(repository);
+        List<String> ofServer = List.of("conf.d/later.conf", "pg_stat_tmp/texts.stat");
+        write("log/2026/monday.log", ofServer.get(0), ofServer.get(1));
+
+        restore(request());
+
+        assertThat(keptIn().resolve("log/2026/monday.log")).hasContent("of today");
+        ofServer.forEach(name -> assertThat(data.resolve(name)).doesNotExist());
+    }
+
+    @Test
+    void excludedPaths_stay_alsoIfTheBackupIsOlderThanTheSetting() throws IOException {
+        TestBackup.ofDirectory(STOPPED)
+                .directory("dumps")
+                .file("dumps/schema.sql", "of the backup")
+                .directory("log")
+                .file("log/monday.log", "of the backup")
+                .file("notes", "of the backup")
+                .store(repository);
+        List<String> names = List.of("dumps/nightly.sql", "log/monday.log", "log/tuesday.log", "notes");
+        write(names.toArray(String[]::new));
+        write("dumps/schema.sql");
+
+        restore(request().keeping(List.of("dumps/nightly.sql", "log", "notes", "absent")));
+
+        names.forEach(name -> assertThat(keptIn().resolve(name)).hasContent("of today"));
+        assertThat(data.resolve("dumps/schema.sql")).hasContent("of the backup");
+    }
+
+    private void write(String... names) throws IOException {
+        for (String name : names) {
+            Files.createDirectories(data.resolve(name).getParent());
+            Files.writeString(data.resolve(name), "of today");
+        }
+    }
+
+    private Path keptIn() {
+        return onto == Onto.STOPPED_CLUSTER ? data : scratch.resolve("data.old-20261127T080000Z");
     }
 
     @Test

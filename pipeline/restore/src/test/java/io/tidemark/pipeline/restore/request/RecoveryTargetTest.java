@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,7 +83,9 @@ final class RecoveryTargetTest {
                 TimelineId.of(2),
                 "cmd");
         Path conf = data.resolve("postgresql.auto.conf");
-        Files.write(conf, AutoConf.rewrite(new byte[0], settings, "restored").bytes());
+        Files.write(
+                conf,
+                AutoConf.rewrite(new byte[0], settings, Set.of(), "restored").bytes());
         List<String> before = Files.readAllLines(conf);
         String command = settings.stream()
                 .filter(setting -> setting.name().equals("recovery_end_command"))

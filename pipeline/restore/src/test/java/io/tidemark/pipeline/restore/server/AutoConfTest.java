@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class AutoConfTest {
@@ -57,7 +58,7 @@ final class AutoConfTest {
     void bytesThatAreNoUtf8_areKept() {
         byte[] old = {'#', (byte) 0xE9, (byte) 0xFF, '\n'};
 
-        assertThat(AutoConf.rewrite(old, NEW, "x").bytes()).startsWith(old);
+        assertThat(AutoConf.rewrite(old, NEW, Set.of(), "x").bytes()).startsWith(old);
     }
 
     @Test
@@ -72,6 +73,6 @@ final class AutoConfTest {
     }
 
     private static AutoConf.Rewritten rewrite(String old) {
-        return AutoConf.rewrite(old.getBytes(StandardCharsets.UTF_8), NEW, "by a test");
+        return AutoConf.rewrite(old.getBytes(StandardCharsets.UTF_8), NEW, Set.of(), "by a test");
     }
 }

@@ -34,6 +34,7 @@ import io.tidemark.pipeline.restore.instant.FileSystemProgram;
 import io.tidemark.pipeline.restore.instant.Filler;
 import io.tidemark.pipeline.restore.instant.FillerMeans;
 import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.restore.server.FillingSettings;
 import io.tidemark.pipeline.restore.unarchived.WalSource;
 import io.tidemark.sinks.FirstFailure;
 import java.io.IOException;
@@ -245,6 +246,7 @@ public final class FillingOperation {
     /** Returns a sentence if the claim may be left. The directory becomes an ordinary one in any case, because backups wait for that. */
     private Optional<String> end() throws IOException {
         FileSystemProgram.unmount(filling);
+        FillingSettings.takeOut(filling.dataDirectory());
         Optional<String> left = release();
         filling.remove();
         return left;

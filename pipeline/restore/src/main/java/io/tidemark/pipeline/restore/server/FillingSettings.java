@@ -1,0 +1,106 @@
+package io.tidemark.pipeline.restore.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.stage.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The settings that the server of an instant recovery needs until its filling has ended. */
+public final class FillingSettings {
+    /**
+     * With {@code recovery_prefetch}, replay would fetch the pages that it is about to overwrite. The map becomes durable with the server's
+     * {@code fsync}: without that call, old pages would come back after a crash. They are always set, because a backup may lack configuration files.
+     */
+    static final List<ServerSetting> NEEDED = List.of(
+            new ServerSetting("recovery_prefetch", "off"),
+            new ServerSetting("fsync", "on"),
+            new ServerSetting("recovery_init_sync_method", "fsync"));
+
+    /** Names the lines that belong to the filling. It is a setting, because {@code ALTER SYSTEM} drops comments. PostgreSQL ignores it. */
+    private static final String OWN = "tidemark.filling_settings";
+
+    private FillingSettings() {}
+
+    /**
+     * Returns the planned settings with those of a filling. One that the recovery or the origin has too stays after the filling.
+     *
+     * @param autoConf the backup's {@code postgresql.auto.conf}
+     */
+    public static List<ServerSetting> addedTo(List<ServerSetting> planned, String autoConf) {
+        List<ServerSetting> added =
+                NEEDED.stream().filter(one -> !planned.contains(one)).toList();
+        List<ServerSetting> all = new ArrayList<>(planned);
+        all.addAll(added);
+        all.add(new ServerSetting(
+                OWN,
+                added.stream()
+                        .filter(one -> !AutoConf.has(autoConf, one))
+                        .map(ServerSetting::name)
+                        .collect(Collectors.joining(","))));
+        return all;
+    }
+
+    /**
+     * Takes the settings out of {@code postgresql.auto.conf}, unless the user has given them other values. A second call changes nothing. The
+     * server is not told, because a reload would also apply changes that the user is still making. Blocks.
+     */
+    public static void takeOut(Path dataDirectory) throws IOException {
+        Path named = RestoredPaths.AUTO_CONF.under(dataDirectory);
+        if (!Files.exists(named)) {
+            return;
+        }
+        Path file = named.toRealPath();
+        String text = read(file);
+        while (AutoConf.line(OWN, List.of(text)).isPresent()) {
+            replace(file, text, without(text));
+            text = read(file);
+        }
+    }
+
+    private static String without(String text) {
+        List<String> own = List.of(AutoConf.line(OWN, List.of(text))
+                .map(AutoConf::value)
+                .orElse("")
+                .split(",", -1));
+        Set<String> lines = NEEDED.stream()
+                .filter(one -> own.contains(one.name()))
+                .map(ServerSetting::line)
+                .collect(Collectors.toUnmodifiableSet());
+        return Stream.of(text.split("\n", -1))
+                .filter(line -> !lines.contains(line) && !AutoConf.name(line).equals(OWN))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** {@code ALTER SYSTEM} takes no lock that another program could respect. So the file is replaced only if it is still the same. */
+    private static void replace(Path file, String before, String after) throws IOException {
+        // Backups leave out files with this prefix.
+        Path temporary = Files.createTempFile(requireNonNull(file.getParent()), "pgsql_tmp.tidemark", "");
+        try {
+            Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(file));
+            Files.writeString(
+                    temporary, after, StandardCharsets.ISO_8859_1, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            if (read(file).equals(before)) {
+                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.syncDirectoryOf(file);
+            }
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+}
