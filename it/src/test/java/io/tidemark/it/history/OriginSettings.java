@@ -26,11 +26,12 @@ final class OriginSettings {
 
     private static final Pattern OF_TARGET = Pattern.compile("restore_command|recovery_end_command|recovery_target.*");
 
-    /** The table in docs/recover/copies.md. */
+    /** The guards that docs/recover/copies.md describes. */
     private static final Set<String> GUARDS = Set.of(
             "allow_in_place_tablespaces",
             "archive_cleanup_command",
             "archive_command",
+            "archive_library",
             "archive_mode",
             "cron.launch_active_jobs",
             "max_logical_replication_workers",

@@ -92,6 +92,9 @@ public record ArchiveProof(Supplier<Map<String, ObjectStore>> repositories, Sche
     private Archiving lookedUp(ObjectName name, String file) {
         try {
             Map<String, ObjectStore> stores = repositories.get();
+            if (stores.isEmpty()) {
+                return unknown("no repository is required. " + CHECK);
+            }
             for (Map.Entry<String, ObjectStore> store : stores.entrySet()) {
                 if (awaitOptional(store.getValue().stat(name)).isEmpty()) {
                     return fails("archive_command has reported success, but " + file + " is not in repository \""
