@@ -68,7 +68,7 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
                     + " of files");
         }
         notes.add(
-                "postgresql.auto.conf sets fsync, recovery_init_sync_method and recovery_prefetch: keep them; the filling takes them out when it ends");
+                "postgresql.auto.conf sets fsync, recovery_init_sync_method and recovery_prefetch: keep them. At its end, the filling takes out those that tidemark.filling_settings lists");
         return SERVER.of(notes);
     }
 }
