@@ -29,10 +29,11 @@ final class UserFiles {
 
     /** Writes some files that no backup has into a directory, if it has a cluster, and notes all files of the user there. */
     static UserFiles in(Production production, Path data) throws IOException {
-        UserFiles files = new UserFiles(data);
         if (!Files.exists(data.resolve("PG_VERSION"))) {
-            return files;
+            return new UserFiles(data);
         }
+        // If the data directory is a link, its target is renamed.
+        UserFiles files = new UserFiles(data.toRealPath());
         Path log = Files.createDirectories(data.resolve("log"));
         production.give(log);
         String name = PREFIX + UUID.randomUUID();
