@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,6 +109,15 @@ final class OriginSettings {
         assertThat(differences)
                 .as("the settings that differ from the origin's without a word")
                 .isEmpty();
+    }
+
+    /** The origin runs without fsync, and the power fails after a filling too. The filling takes out only its own line, which says "on". */
+    static void keepFsync(Path data) throws IOException {
+        Files.writeString(
+                data.resolve("postgresql.auto.conf"),
+                "fsync = 'true'\n",
+                StandardOpenOption.APPEND,
+                StandardOpenOption.SYNC);
     }
 
     private static boolean isAsked(String name, List<String> words) {

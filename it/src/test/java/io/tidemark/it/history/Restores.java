@@ -270,6 +270,9 @@ final class Restores {
                 if (!options.contains("--dry-run")) {
                     history.settings().requireKept(directories.get(0), words, outcome.said(), history.layout());
                 }
+                if (options.contains("--instant")) {
+                    OriginSettings.keepFsync(directories.get(0));
+                }
                 return true;
             }
             assertThat(UserFiles.listing(directories))

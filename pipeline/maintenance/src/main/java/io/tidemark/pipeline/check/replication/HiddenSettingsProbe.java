@@ -28,7 +28,7 @@ public record HiddenSettingsProbe(ServerAccess access, Mono<ServerState> server)
                    pg_catalog.quote_ident(current_user) AS role,
                    EXISTS (SELECT FROM pg_catalog.pg_settings
                            WHERE source = 'configuration file' AND coalesce(sourcefile ~ '/postgresql[.]auto[.]conf$', true)
-                             AND %s) AS overridden""".formatted(THREE);
+                             AND %s) AS overridden""".replace("%s", THREE);
 
     /** Of the lines for one setting, the last one counts. */
     private static final String HIDDEN = """
@@ -40,7 +40,7 @@ public record HiddenSettingsProbe(ServerAccess access, Mono<ServerState> server)
             FROM latest shown JOIN latest hidden USING (name)
             WHERE shown.automatic AND NOT hidden.automatic AND hidden.setting <> shown.setting
               AND hidden.setting !~ '^(0+ *(us|ms|s|min|h|d)?)?$'
-            ORDER BY name""".formatted(THREE);
+            ORDER BY name""".replace("%s", THREE);
 
     @Override
     public void examine(ProbeReport report) {
@@ -52,9 +52,10 @@ public record HiddenSettingsProbe(ServerAccess access, Mono<ServerState> server)
                     } else if ("t".equals(role.text("overridden"))) {
                         report.skip(
                                 "the role may not read pg_file_settings, which shows whether postgresql.auto.conf hides the delay, the primary or the slot of a standby",
-                                ("on the primary, in database %s: GRANT SELECT ON pg_catalog.pg_file_settings TO %s;"
-                                                + " GRANT EXECUTE ON FUNCTION pg_catalog.pg_show_all_file_settings() TO %<s;")
-                                        .formatted(state.database(), role.text("role")));
+                                "on the primary, in database " + state.database()
+                                        + ": GRANT SELECT ON pg_catalog.pg_file_settings TO " + role.text("role")
+                                        + "; GRANT EXECUTE ON FUNCTION pg_catalog.pg_show_all_file_settings() TO "
+                                        + role.text("role") + ";");
                     }
                 }));
     }
