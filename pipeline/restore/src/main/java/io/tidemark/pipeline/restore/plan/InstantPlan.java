@@ -10,10 +10,9 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.InstantRecovery;
 import io.tidemark.pipeline.restore.request.Note;
-import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.server.FillingSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,24 +27,6 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
 
     /** Below this much WAL, the difference is a few seconds. */
     private static final long LEAST_WAL_BYTES = 256 << 20;
-
-    /**
-     * With {@code recovery_prefetch}, replay would fetch the pages that it is about to overwrite. The map becomes durable with the server's
-     * {@code fsync}: without that call, old pages would come back after a crash. They are always set, because a backup may lack configuration files.
-     */
-    private static final List<ServerSetting> SETTINGS = List.of(
-            new ServerSetting("recovery_prefetch", "off"),
-            new ServerSetting("fsync", "on"),
-            new ServerSetting("recovery_init_sync_method", "fsync"));
-
-    /** The kernel cannot clone a file from the mount to a tablespace, so the replay of such a CREATE DATABASE would fail. PostgreSQL 18 has the setting. */
-    private static final ServerSetting WITHOUT_CLONES = new ServerSetting("file_copy_method", "copy");
-
-    static List<ServerSetting> settings(int postgres) {
-        return postgres < 18
-                ? SETTINGS
-                : Stream.concat(SETTINGS.stream(), Stream.of(WITHOUT_CLONES)).toList();
-    }
 
     /** Reads the manifest once more. Returns null for an ordinary restore. */
     static @Nullable InstantPlan of(Destination destination, Draft draft, DatabaseChoice databases) {
@@ -87,8 +68,8 @@ record InstantPlan(InstantRecovery instant, long deferredBytes, long tablespaceB
                     + PlanText.size(walBytes) + " of WAL, and saves only the wait for " + PlanText.size(deferredBytes)
                     + " of files");
         }
-        notes.add("postgresql.auto.conf sets " + (postgres < 18 ? "" : WITHOUT_CLONES.name() + ", ")
-                + "fsync, recovery_init_sync_method and recovery_prefetch: keep them until the filling has ended");
+        notes.add("postgresql.auto.conf sets " + String.join(", ", FillingSettings.names(postgres))
+                + ": keep them. At its end, the filling takes out those that tidemark.filling_settings lists");
         return SERVER.of(notes);
     }
 }

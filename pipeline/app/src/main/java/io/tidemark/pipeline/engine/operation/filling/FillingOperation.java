@@ -22,6 +22,7 @@ import io.tidemark.pipeline.host.OwnFile;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.instant.FileSystemProgram;
+import io.tidemark.pipeline.restore.server.FillingSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -254,6 +255,7 @@ public final class FillingOperation {
 
     /** Returns a sentence if the claim may be left. The directory becomes an ordinary one in any case, because backups wait for that. */
     private Optional<String> end() throws IOException {
+        FillingSettings.takeOut(filling.dataDirectory());
         // Without the exchanged link, an earlier clean-up has released the claim, or the record is not this
         // directory's.
         Optional<String> left = filling.isExchanged() ? release() : Optional.empty();
@@ -320,7 +322,12 @@ public final class FillingOperation {
     /** Removes the copy of another data directory's filling. The claim stays, because the other directory may still need it. */
     public void removeStray() {
         changing(() -> {
+            boolean isStray = filling.isStray();
             removal.removeStray(site.files());
+            if (isStray) {
+                // The rewind has copied the filling's settings too.
+                FillingSettings.takeOut(filling.dataDirectory());
+            }
             return List.of();
         });
     }
