@@ -42,6 +42,7 @@ final class EncryptedHostTest {
             site.startMinio();
             site.startServer("kms", "/kms/serve localhost /etc/pg_tde postgres", 5696);
             encrypt(host, server);
+            host.sql("ALTER SYSTEM SET pg_tde.enforce_encryption = on");
             site.install();
             String first = host.type("sudo -u postgres " + Site.CREDENTIALS + " tidemark setup --yes " + Site.BUCKET);
             host.type(Instructions.printed(first, "sudo systemctl restart .*"));
