@@ -174,6 +174,8 @@ final class InstantCopyTest extends Copies {
         assertThat(copied.succeeded()).isFalse();
         assertThat(copied.said()).contains("tidemark.filling/unfinished");
         Shop.requireTransfers(copy.server(), 30);
+        // The failed copy may have read all pages, so the filling may be ending.
+        copy.finish();
     }
 
     @Test

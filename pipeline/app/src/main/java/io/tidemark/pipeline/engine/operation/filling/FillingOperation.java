@@ -26,6 +26,7 @@ import io.tidemark.pipeline.restore.server.FillingSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -124,7 +125,18 @@ public final class FillingOperation {
     private static void change(FillingDirectory filling, UnaryOperator<FillingRecord> change) {
         if (filling.hasRecord() && !filling.isStray()) {
             changing(filling, () -> {
-                filling.save(change.apply(filling.record()));
+                try {
+                    FillingRecord before = filling.record();
+                    FillingRecord after = change.apply(before);
+                    if (!after.equals(before)) {
+                        filling.save(after);
+                    }
+                } catch (NoSuchFileException gone) {
+                    // The filling may have ended just now.
+                    if (!filling.isFilled()) {
+                        throw gone;
+                    }
+                }
                 return List.of();
             });
         }
