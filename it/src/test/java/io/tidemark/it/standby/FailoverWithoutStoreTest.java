@@ -51,9 +51,11 @@ final class FailoverWithoutStoreTest {
         cluster.initRepositories();
         PostgresServer primary = cluster.newServerWith(ledger);
         connection = cluster.connection(primary);
-        PostgresServer streaming = standby("streaming", "primary_conninfo = '" + cluster.connection(primary) + "'");
-        PostgresServer twin = standby("twin", "primary_conninfo = '" + cluster.connection(primary) + "'");
-        PostgresServer following = standby("following", "primary_conninfo = ''");
+        PostgresServer streaming =
+                standby("streaming", "--standby ", "primary_conninfo = '" + cluster.connection(primary) + "'");
+        PostgresServer twin = standby("twin", "--standby ", "primary_conninfo = '" + cluster.connection(primary) + "'");
+        // This one never has the option, because a call that began before the reload would still have it.
+        PostgresServer following = standby("following", "", "primary_conninfo = ''");
         new Standby(cluster, following).fetchWith("--set repository.far.s3.endpoint=" + proxy.endpoint());
         try (Connection session = primary.connect()) {
             Cluster.await(
@@ -114,7 +116,7 @@ final class FailoverWithoutStoreTest {
     }
 
     /** Starts a standby whose restore_command reaches the bucket through the proxy. */
-    private PostgresServer standby(String name, String primary) throws IOException {
+    private PostgresServer standby(String name, String option, String primary) throws IOException {
         PostgresServer standby = cluster.restore(
                 name,
                 "--latest",
@@ -125,7 +127,7 @@ final class FailoverWithoutStoreTest {
                 "--set",
                 "daemon.start=never");
         Path settings = standby.dataDirectory().resolve("postgresql.auto.conf");
-        Files.writeString(settings, Files.readString(settings).replace(" archive-get ", " archive-get --standby "));
+        Files.writeString(settings, Files.readString(settings).replace(" archive-get ", " archive-get " + option));
         Cluster.makeStandby(
                 standby,
                 primary,
