@@ -64,9 +64,10 @@ final class OneKeyIsEnoughTest {
 
             run(vaultAlone, command);
 
+            // "keys status" also asks for the key's date of deletion.
             assertThat(vault.requests().size() - before)
                     .as(String.join(" ", command))
-                    .isEqualTo(1);
+                    .isEqualTo(List.of(command).contains("status") ? 2 : 1);
         }
         run(vaultAlone, "keys", "rotate");
         assertThat(run(vaultAlone, "keys", "prune", "--yes")).contains("deleted generation 1");

@@ -135,7 +135,9 @@ final class HarbourData {
 
     /** Switches to a new WAL segment, and waits until everything before it is archived. */
     void archiveEverything() {
-        String segment = text("SELECT pg_walfile_name(pg_switch_wal())");
+        // If nothing was written since the last switch, such as that of --before, the position is the start of the next
+        // segment.
+        String segment = text("SELECT pg_walfile_name(pg_switch_wal() - 1)");
         String done =
                 fill("SELECT count(*) FROM pg_stat_archiver WHERE last_archived_wal >= '%s' COLLATE \"C\"", segment);
         for (int tenths = 0; scalar(done) == 0; tenths++) {
