@@ -22,7 +22,8 @@ import reactor.util.retry.Retry;
 public final class ConditionTrial {
     private static final int CONTENT_BYTES = 20_000;
     private static final int LATER = 100;
-    private static final Retry WHILE_UNAVAILABLE = Retry.max(5)
+    /** How a trial repeats a request. Its store need not repeat any itself. */
+    public static final Retry WHILE_UNAVAILABLE = Retry.max(5)
             .filter(StoreUnavailable.class::isInstance)
             .onRetryExhaustedThrow((spec, last) -> last.failure());
 

@@ -23,6 +23,7 @@ public final class S3Servers {
     private @Nullable S3Proxy proxy;
     private @Nullable VersityGateway versity;
     private @Nullable Minio minio;
+    private @Nullable SeaweedFs seaweedFs;
 
     S3Servers() {
         try {
@@ -65,6 +66,14 @@ public final class S3Servers {
         return minio;
     }
 
+    /** Returns the shared SeaweedFS, on the same terms. */
+    public synchronized SeaweedFs seaweedFs() {
+        if (seaweedFs == null) {
+            seaweedFs = new SeaweedFs(newDirectory("weed"));
+        }
+        return seaweedFs;
+    }
+
     private Path newDirectory(String name) {
         try {
             return Files.createDirectory(
@@ -85,6 +94,9 @@ public final class S3Servers {
         }
         if (minio != null) {
             minio.close();
+        }
+        if (seaweedFs != null) {
+            seaweedFs.close();
         }
         ScratchDirectory.delete(directory);
     }

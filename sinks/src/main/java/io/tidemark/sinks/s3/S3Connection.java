@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -50,6 +51,7 @@ public final class S3Connection implements AutoCloseable {
     private final SdkAsyncHttpClient http;
     private final S3AsyncClient client;
     private final Tools tools;
+    private final AtomicReference<SortedListing.Order> order;
 
     /** For the time limits of requests. The SDK's own threads would outlive {@link #close} until the limit of a cancelled request has passed. */
     private final ScheduledExecutorService timer;
@@ -99,6 +101,8 @@ public final class S3Connection implements AutoCloseable {
         this.http = http;
         this.client = client;
         this.tools = tools;
+        this.order = new AtomicReference<>(
+                settings.endpoint() == null ? SortedListing.Order.BYTES : SortedListing.Order.UNKNOWN);
     }
 
     /**
@@ -143,7 +147,12 @@ public final class S3Connection implements AutoCloseable {
                 new S3Failure(settings, credentials, tools.clock(), tools.proxy()),
                 tools,
                 timer);
-        return new S3Store(requests, new BucketRequests(client, settings.bucket(), requests), settings, tools);
+        return new S3Store(
+                requests,
+                new BucketRequests(client, settings.bucket(), requests),
+                new SortedListing(requests.listing(), requests.root(), order),
+                settings,
+                tools);
     }
 
     /** As {@link #store}, for callers that need only {@link ObjectStore}. */

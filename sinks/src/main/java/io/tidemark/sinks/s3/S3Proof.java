@@ -138,6 +138,12 @@ final class S3Proof implements ExecutionInterceptor {
                 throw answer.lacking("lists keys that were not asked for");
             }
         });
+        page.commonPrefixes().forEach(one -> {
+            answer.hasField("Prefix", one.prefix());
+            if (!one.prefix().startsWith(asked.prefix()) || one.prefix().equals(asked.prefix())) {
+                throw answer.lacking("lists directories that were not asked for");
+            }
+        });
     }
 
     /** A page must say that it is the last one, or where the next one begins. */

@@ -78,7 +78,7 @@ final class S3Requests {
     }
 
     ObjectListing listing() {
-        return new ObjectListing(client, settings.bucket(), this);
+        return new ObjectListing(client, settings.bucket(), this, null);
     }
 
     String key(ObjectName name) {

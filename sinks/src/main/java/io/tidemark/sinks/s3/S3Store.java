@@ -5,7 +5,6 @@ import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ConditionTrial;
 import io.tidemark.sinks.InvalidName;
-import io.tidemark.sinks.LaterPages;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.LifecycleRule;
 import io.tidemark.sinks.LockRule;
@@ -20,16 +19,13 @@ import io.tidemark.sinks.StoredObject;
 import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.upload.PartPlan;
 import io.tidemark.sinks.upload.Upload;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.SynchronousSink;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
@@ -49,12 +45,19 @@ public final class S3Store implements ObjectStore {
 
     private final S3Requests requests;
     private final BucketRequests bucket;
+    private final SortedListing listing;
     private final S3Settings settings;
     private final S3Connection.Tools tools;
     private final PartPlan plan;
     private final StoreCapabilities capabilities;
 
-    S3Store(S3Requests requests, BucketRequests bucket, S3Settings settings, S3Connection.Tools tools) {
+    S3Store(
+            S3Requests requests,
+            BucketRequests bucket,
+            SortedListing listing,
+            S3Settings settings,
+            S3Connection.Tools tools) {
+        this.listing = listing;
         this.requests = requests;
         this.bucket = bucket;
         this.settings = settings;
@@ -69,10 +72,10 @@ public final class S3Store implements ObjectStore {
     }
 
     /**
-     * Checks that the bucket exists, and that its conditional writes work. {@code init} calls this.
+     * Checks that the bucket exists, and that its conditional writes and listings work. {@code init} calls this.
      *
      * @param trial an object name for the test, which nobody else uses
-     * @return this store; fails with {@link StoreUnsuitable} if the bucket is missing or overwrites objects
+     * @return this store; fails with {@link StoreUnsuitable} if the bucket is missing, overwrites objects or lists them wrongly
      */
     public Mono<ObjectStore> tried(ObjectName trial) {
         Mono<Void> conditions = settings.write().condition() == WriteOptions.Condition.SINGLE_WRITER
@@ -87,7 +90,15 @@ public final class S3Store implements ObjectStore {
                                                 + " another store, or, if one node and nobody else will ever write,"
                                                 + " spell it out with the repository's s3.single-writer: <node>",
                                         e));
-        return requests.listing().requireBucket().then(conditions).thenReturn(this);
+        SortedListing inShortPages =
+                new SortedListing(listing.pages().withPagesOf(ListingTrial.PAGE), listing.root(), listing.order());
+        Mono<Void> listings =
+                settings.endpoint() == null ? Mono.empty() : new ListingTrial(this, inShortPages).run(trial);
+        return requests.listing()
+                .requireBucket()
+                .then(conditions)
+                .then(listings)
+                .thenReturn(this);
     }
 
     @Override
@@ -142,55 +153,7 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public Flux<StoredObject> list(String prefix, String after) {
-        return Flux.defer(() -> {
-            ObjectName.requirePrefix(prefix);
-            return requests.listing()
-                    .first(prefix, after)
-                    .expand(page -> Boolean.TRUE.equals(page.isTruncated())
-                            ? LaterPages.page(() -> requests.listing().next(prefix, page.nextContinuationToken()))
-                            : Mono.empty())
-                    .concatMapIterable(page -> page.contents(), 1)
-                    .<StoredObject>handle(new Sorted(requests.root())::next)
-                    // Some stores do not know StartAfter and return these names, too.
-                    .skipWhile(found -> found.name().value().compareTo(after) <= 0);
-        });
-    }
-
-    /**
-     * Turns keys into object names, and checks that they are sorted, because callers rely on it. Each subscription needs a new
-     * object.
-     */
-    private static final class Sorted {
-        private final String root;
-        private String last = "";
-        private byte[] lastBytes = {};
-
-        Sorted(String root) {
-            this.root = root;
-        }
-
-        void next(software.amazon.awssdk.services.s3.model.S3Object object, SynchronousSink<StoredObject> sink) {
-            String key = object.key();
-            // Keys are sorted by their bytes in UTF-8. Java's strings have another order, and other programs may have
-            // stored keys with any characters here.
-            byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-            if (Arrays.compareUnsigned(bytes, lastBytes) <= 0) {
-                sink.error(new StoreUnsuitable(
-                        "ListObjectsV2: key " + key + " came after " + last
-                                + "\nHINT: this store does not sort its listings; it cannot be a repository",
-                        null));
-                return;
-            }
-            last = key;
-            lastBytes = bytes;
-            try {
-                sink.next(new StoredObject(
-                        ObjectName.of(key.substring(root.length())), object.size(), object.lastModified()));
-            } catch (InvalidName notOurs) {
-                // Not an object of Tidemark, but for example a folder that was made with a web console.
-                return;
-            }
-        }
+        return listing.list(prefix, after);
     }
 
     @Override

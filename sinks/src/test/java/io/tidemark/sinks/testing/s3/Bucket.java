@@ -25,6 +25,7 @@ final class Bucket {
 
     private final NavigableMap<String, Stored> objects = new TreeMap<>(BY_BYTES);
     private final NavigableMap<String, Upload> uploads = new TreeMap<>();
+    private Comparator<String> order = BY_BYTES;
     private int uploadsBegun;
     private String lifecycle = "";
 
@@ -90,9 +91,19 @@ final class Bucket {
 
     /** Returns the objects whose keys begin with {@code prefix} and come after {@code after}, in order. */
     synchronized NavigableMap<String, Stored> from(String prefix, String after) {
-        NavigableMap<String, Stored> found = new TreeMap<>(objects.tailMap(after, false));
-        found.keySet().removeIf(key -> !key.startsWith(prefix));
+        NavigableMap<String, Stored> found = new TreeMap<>(order);
+        found.putAll(objects);
+        found.keySet().removeIf(key -> !key.startsWith(prefix) || !isAfter(key, after));
         return found;
+    }
+
+    /** A store of directories skips the whole directory whose name it is told to begin after. */
+    private boolean isAfter(String key, String after) {
+        return order.compare(key, after) > 0 && (order.equals(BY_BYTES) || !key.startsWith(after + "/"));
+    }
+
+    synchronized void listDirectoryByDirectory() {
+        order = Comparator.comparing(key -> key.replace('/', '\0'), BY_BYTES);
     }
 
     synchronized String begin(String key, Map<String, String> headers) {

@@ -99,6 +99,11 @@ public final class ScriptedS3 implements AutoCloseable {
         bucket().put(key, content.clone(), Map.of());
     }
 
+    /** Lists {@value #BUCKET} as SeaweedFS does: {@code a/z} comes before {@code a-b} and {@code a.b}. */
+    public void listDirectoryByDirectory() {
+        bucket().listDirectoryByDirectory();
+    }
+
     /** Gives {@value #BUCKET} lifecycle rules, as XML like in S3's reference. */
     public void lifecycle(String configuration) {
         bucket().lifecycle(configuration);

@@ -161,12 +161,26 @@ final class Service implements Exchange.Performer {
         StringBuilder xml = new StringBuilder();
         int count = 0;
         String last = "";
-        NavigableMap<String, Stored> found = bucket.from(query.getOrDefault("prefix", ""), after);
-        for (Map.Entry<String, Stored> object : found.entrySet()) {
+        boolean more = false;
+        String prefix = query.getOrDefault("prefix", "");
+        String directory = "";
+        for (Map.Entry<String, Stored> object : bucket.from(prefix, after).entrySet()) {
+            int slash = query.containsKey("delimiter") ? object.getKey().indexOf('/', prefix.length()) : -1;
+            String rolledUp = object.getKey().substring(0, slash + 1);
+            if (slash >= 0 && (rolledUp.equals(directory) || rolledUp.equals(after))) {
+                continue;
+            }
             if (count == most) {
+                more = true;
                 break;
             }
             count++;
+            if (slash >= 0) {
+                directory = rolledUp;
+                last = rolledUp;
+                xml.append("<CommonPrefixes><Prefix>").append(Xml.text(last)).append("</Prefix></CommonPrefixes>");
+                continue;
+            }
             last = object.getKey();
             xml.append("<Contents><Key>").append(Xml.text(last)).append("</Key><LastModified>");
             xml.append(object.getValue().modified).append("</LastModified><ETag>");
@@ -174,7 +188,6 @@ final class Service implements Exchange.Performer {
             xml.append(object.getValue().content.length);
             xml.append("</Size><StorageClass>STANDARD</StorageClass></Contents>");
         }
-        boolean more = count < found.size();
         String next = more ? "<NextContinuationToken>" + Xml.text(last) + "</NextContinuationToken>" : "";
         return S3Answer.xml(
                 200,
