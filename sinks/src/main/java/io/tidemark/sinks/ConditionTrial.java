@@ -5,6 +5,7 @@ import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,10 +23,17 @@ import reactor.util.retry.Retry;
 public final class ConditionTrial {
     private static final int CONTENT_BYTES = 20_000;
     private static final int LATER = 100;
+    private static final int RETRIES = 5;
+
+    /** R2 and Google take one write a second for each name. So each of the six writers has its turn within its retries. */
+    private static final Duration AFTER_SLOW_DOWN = Duration.ofMillis(1100);
+
+    /** The pause after other failures, which doubles each time. */
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
+
     /** How a trial repeats a request. Its store need not repeat any itself. */
-    public static final Retry WHILE_UNAVAILABLE = Retry.max(5)
-            .filter(StoreUnavailable.class::isInstance)
-            .onRetryExhaustedThrow((spec, last) -> last.failure());
+    public static final Retry WHILE_UNAVAILABLE =
+            Retry.from(failures -> failures.map(Retry.RetrySignal::copy).transform(inTurn(ConditionTrial::pause)));
 
     private final ObjectStore store;
 
@@ -66,8 +74,19 @@ public final class ConditionTrial {
         return test(name, PutKind.WHOLE).then(test(ObjectName.of(name.value() + "-in-parts"), PutKind.IN_PARTS));
     }
 
+    private static Mono<Long> pause(Retry.RetrySignal signal) {
+        return signal.failure() instanceof StoreUnavailable failure && signal.totalRetries() < RETRIES
+                ? Mono.delay(
+                        failure.asksToSlowDown()
+                                ? AFTER_SLOW_DOWN
+                                : FIRST_PAUSE.multipliedBy(1L << signal.totalRetries()))
+                : Mono.error(signal.failure());
+    }
+
     private Mono<Void> test(ObjectName name, PutKind kind) {
-        Mono<Void> deleted = Mono.defer(() -> store.delete(name)).onErrorComplete(StoreException.class);
+        Mono<Void> deleted = Mono.defer(() -> store.delete(name))
+                .retryWhen(WHILE_UNAVAILABLE)
+                .onErrorComplete(StoreException.class);
         return Flux.range(1, kind.writers)
                 .transform(sideBySide(writer -> putBy(name, kind, writer), kind.writers))
                 .collectList()
