@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.time.Clock;
 import java.time.ZoneOffset;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -37,8 +38,16 @@ final class AzureTransport implements HttpClient {
         this.http = tools.http(tools.trusted());
         this.login = new AzureLogin(settings, tools, http);
         this.clock = tools.clock();
-        boolean inHost = settings.address().contains("://" + settings.account() + ".");
-        this.base = settings.address() + (inHost ? "" : "/" + settings.account());
+        this.base = base(settings.address(), settings.account());
+    }
+
+    /** Returns what stands before the container in a URL. */
+    static String base(String address, String account) {
+        // Azure adds words to the account's name for the readable copy in the second region, and for a routing
+        // preference.
+        boolean inHost = address.matches(
+                "[a-z]+://" + Pattern.quote(account) + "(-secondary|-internetrouting|-microsoftrouting)*\\..*");
+        return address + (inHost ? "" : "/" + account);
     }
 
     @Override
