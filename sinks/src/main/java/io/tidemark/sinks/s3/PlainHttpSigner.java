@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import software.amazon.awssdk.http.ContentStreamProvider;
@@ -30,6 +32,12 @@ import software.amazon.awssdk.identity.spi.IdentityProviders;
  */
 final class PlainHttpSigner implements AwsV4AuthScheme, AwsV4HttpSigner {
     private final AwsV4AuthScheme usual = AwsV4AuthScheme.create();
+    private final Supplier<@Nullable String> region;
+
+    /** @param region returns the region to sign for, or null for that of the client */
+    PlainHttpSigner(Supplier<@Nullable String> region) {
+        this.region = region;
+    }
 
     @Override
     public String schemeId() {
@@ -48,11 +56,27 @@ final class PlainHttpSigner implements AwsV4AuthScheme, AwsV4HttpSigner {
 
     @Override
     public SignedRequest sign(SignRequest<? extends AwsCredentialsIdentity> request) {
-        return usual.signer().sign(request);
+        // The SDK calls this method for requests without a body.
+        String other = region.get();
+        return usual.signer()
+                .sign(
+                        other == null
+                                ? request
+                                : request.toBuilder()
+                                        .putProperty(REGION_NAME, other)
+                                        .build());
     }
 
     @Override
     public CompletableFuture<AsyncSignedRequest> signAsync(AsyncSignRequest<? extends AwsCredentialsIdentity> request) {
+        String other = region.get();
+        return signed(
+                other == null
+                        ? request
+                        : request.toBuilder().putProperty(REGION_NAME, other).build());
+    }
+
+    private CompletableFuture<AsyncSignedRequest> signed(AsyncSignRequest<? extends AwsCredentialsIdentity> request) {
         Publisher<ByteBuffer> body = request.payload().orElse(null);
         if (body == null || request.request().protocol().equals("https")) {
             return usual.signer().signAsync(request);
@@ -61,7 +85,9 @@ final class PlainHttpSigner implements AwsV4AuthScheme, AwsV4HttpSigner {
         var unused = Flux.from(body)
                 .collectList()
                 .map(buffers -> AsyncSignedRequest.builder()
-                        .request(sign(new InMemory(request, buffers)).request())
+                        .request(usual.signer()
+                                .sign(new InMemory(request, buffers))
+                                .request())
                         .payload(Flux.fromIterable(buffers).map(ByteBuffer::duplicate))
                         .build())
                 .subscribe(signed::complete, signed::completeExceptionally);

@@ -51,6 +51,7 @@ public final class S3Connection implements AutoCloseable {
     private final SdkAsyncHttpClient http;
     private final S3AsyncClient client;
     private final Tools tools;
+    private final SigningRegion region;
     private final AtomicReference<SortedListing.Order> order;
 
     /** For the time limits of requests. The SDK's own threads would outlive {@link #close} until the limit of a cancelled request has passed. */
@@ -91,7 +92,6 @@ public final class S3Connection implements AutoCloseable {
             CredentialSource credentials,
             SdkEventLoopGroup loops,
             SdkAsyncHttpClient http,
-            S3AsyncClient client,
             ScheduledExecutorService timer,
             Tools tools) {
         this.timer = timer;
@@ -99,7 +99,9 @@ public final class S3Connection implements AutoCloseable {
         this.credentials = credentials;
         this.loops = loops;
         this.http = http;
-        this.client = client;
+        this.region = new SigningRegion(settings);
+        this.client = client(
+                settings, credentials, region, http, new AfterAnswer(loops.eventLoopGroup(), tools.files()), timer);
         this.tools = tools;
         this.order = new AtomicReference<>(
                 settings.endpoint() == null ? SortedListing.Order.BYTES : SortedListing.Order.UNKNOWN);
@@ -120,13 +122,11 @@ public final class S3Connection implements AutoCloseable {
                 ? http(settings, tools, loops).build()
                 : ProxiedClient.of(proxy, () -> http(settings, tools, loops));
         try {
-            Executor completions = new AfterAnswer(loops.eventLoopGroup(), tools.files());
             ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
                     LOOPS,
                     new ThreadFactoryBuilder().threadNamePrefix("s3-timer").build());
             timer.setRemoveOnCancelPolicy(true);
-            return new S3Connection(
-                    settings, source, loops, http, client(settings, source, http, completions, timer), timer, tools);
+            return new S3Connection(settings, source, loops, http, timer, tools);
         } catch (RuntimeException e) {
             http.close();
             end(loops);
@@ -144,7 +144,7 @@ public final class S3Connection implements AutoCloseable {
                 client,
                 settings,
                 settings.prefix() + root + "/",
-                new S3Failure(settings, credentials, tools.clock(), tools.proxy()),
+                new S3Failure(settings, credentials, region, tools.clock(), tools.proxy()),
                 tools,
                 timer);
         return new S3Store(
@@ -186,12 +186,13 @@ public final class S3Connection implements AutoCloseable {
     private static S3AsyncClient client(
             S3Settings settings,
             CredentialSource source,
+            SigningRegion region,
             SdkAsyncHttpClient http,
             Executor completions,
             ScheduledExecutorService timer) {
         S3AsyncClientBuilder builder = S3AsyncClient.builder()
                 .credentialsProvider(source)
-                .putAuthScheme(new PlainHttpSigner())
+                .putAuthScheme(new PlainHttpSigner(region::current))
                 .httpClient(http)
                 .forcePathStyle(settings.addressing() == S3Settings.Addressing.PATH)
                 .multipartEnabled(false)
@@ -214,8 +215,7 @@ public final class S3Connection implements AutoCloseable {
         if (settings.region() != null) {
             builder.region(Region.of(settings.region()));
         } else if (settings.endpoint() != null) {
-            // Stores without regions expect this one in the signature.
-            builder.region(Region.US_EAST_1);
+            builder.region(Region.of(SigningRegion.USUAL));
         }
         return builder.build();
     }

@@ -54,10 +54,17 @@ final class S3Failure {
     private final S3Settings settings;
     private final S3Hints hints;
     private final CredentialSource credentials;
+    private final SigningRegion signing;
     private final Clock clock;
     private final @Nullable HttpProxy proxy;
 
-    S3Failure(S3Settings settings, CredentialSource credentials, Clock clock, @Nullable HttpProxy proxy) {
+    S3Failure(
+            S3Settings settings,
+            CredentialSource credentials,
+            SigningRegion signing,
+            Clock clock,
+            @Nullable HttpProxy proxy) {
+        this.signing = signing;
         this.proxy = proxy;
         this.settings = settings;
         this.hints = new S3Hints(settings);
@@ -163,6 +170,10 @@ final class S3Failure {
         return credentials;
     }
 
+    SigningRegion signing() {
+        return signing;
+    }
+
     /** What is known about an upload whose completion failed. */
     enum Completion {
         /** The store has refused the completion, so it has made no object. */
@@ -247,16 +258,16 @@ final class S3Failure {
      * everywhere; these pass.
      */
     private StoreException elsewhere(S3Exception answer, String said) {
-        String there = header(answer, "x-amz-bucket-region");
-        return answer.statusCode() == TEMPORARY && (there.equals(UNKNOWN) || there.equals(region()))
+        String there = SigningRegion.namedBy(answer);
+        return answer.statusCode() == TEMPORARY && (there == null || there.equals(region()))
                 ? new StoreUnavailable(
                         said
                                 + "\nHINT: was the bucket made just now? Its name is known everywhere after a few hours; until then"
                                 + " the repository's s3.region leads to it",
                         answer)
                 : new StoreUnsuitable(
-                        said + "\nHINT: the bucket is in region " + there + ", but the configured region is "
-                                + region(),
+                        said + "\nHINT: "
+                                + hints.otherRegion(there == null ? null : credentials.withoutSecrets(there), region()),
                         answer);
     }
 
@@ -345,7 +356,8 @@ final class S3Failure {
     }
 
     private String region() {
-        return settings.region() == null ? "that of the environment" : settings.region();
+        String region = settings.region() == null ? signing.current() : settings.region();
+        return region == null ? "that of the environment" : region;
     }
 
     private String host() {

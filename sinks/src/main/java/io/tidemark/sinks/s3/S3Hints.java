@@ -2,6 +2,7 @@ package io.tidemark.sinks.s3;
 
 import io.tidemark.sinks.s3.S3Failure.Request;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.StorageClass;
@@ -12,6 +13,14 @@ final class S3Hints {
 
     S3Hints(S3Settings settings) {
         this.settings = settings;
+    }
+
+    /** @param there the region that the store has named; null if it has named none */
+    String otherRegion(@Nullable String there, String ours) {
+        return there == null
+                ? "the store may expect another region than " + ours + "; name it with the repository's s3.region"
+                : "the bucket is in region " + there + ", but the configured region is " + ours
+                        + "; correct the repository's s3.region";
     }
 
     /** Returns how to make an archived object readable again. */

@@ -92,7 +92,7 @@ final class S3Requests {
 
     /** Sends a request and translates its errors. If the store refuses the credentials and there are fresh ones, sends it once more. */
     <T> Mono<T> call(Request asked, Supplier<CompletableFuture<T>> request) {
-        return failure.credentials().renewing(request, sending -> once(asked, sending));
+        return failure.signing().trying(failure.credentials().renewing(request, sending -> once(asked, sending)));
     }
 
     /**
@@ -299,7 +299,9 @@ final class S3Requests {
                 S3Requests::isNotFound,
                 missing -> new UnprovenAnswer(NOT_FOUND, "is about an object that the store lists")
                         .failureOf("HeadObject " + where(key)));
-        return head.onErrorResume(
+        return failure.signing()
+                .tryingHead(head, listing().requireBucket())
+                .onErrorResume(
                         S3Requests::isNotFound,
                         missing -> listing().has(key).flatMap(listed -> listed ? again : Mono.empty()))
                 .onErrorResume(

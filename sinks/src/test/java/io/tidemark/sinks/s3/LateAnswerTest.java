@@ -85,7 +85,7 @@ final class LateAnswerTest {
                 file -> List.of());
         CredentialSource credentials = new CredentialSource(
                 new S3Credentials.Given("a test", () -> new S3Credentials.KeyPair("AKIATEST", "secret")), null);
-        S3Failure failure = new S3Failure(settings, credentials, tools.clock(), null);
+        S3Failure failure = new S3Failure(settings, credentials, new SigningRegion(settings), tools.clock(), null);
         return new S3Requests(new UnusedClient(), settings, "p/", failure, tools, timer)
                 .call(new S3Failure.Request("s3:GetObject", "s3://bucket/p/key"), () -> sent);
     }

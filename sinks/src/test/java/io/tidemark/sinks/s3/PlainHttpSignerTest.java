@@ -37,7 +37,7 @@ final class PlainHttpSignerTest {
     @Test
     void signature_isThatOfTheSdk_andTheBodyIsNoCopy() {
         new Random(1).nextBytes(page);
-        AsyncSignedRequest ours = signed(new PlainHttpSigner());
+        AsyncSignedRequest ours = signed(new PlainHttpSigner(() -> null));
         assertThat(ours.request().headers())
                 .isEqualTo(signed(AwsV4HttpSigner.create()).request().headers());
 

@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
@@ -43,12 +44,23 @@ final class Scripted implements AutoCloseable {
             String bucket,
             Function<ScriptedS3, URI> endpoint,
             S3Fault... faults) {
+        this(write, payer, bucket, endpoint, "eu-west-3", faults);
+    }
+
+    /** @param region the configured one; null for none */
+    Scripted(
+            WriteOptions write,
+            S3Settings.Payer payer,
+            String bucket,
+            Function<ScriptedS3, URI> endpoint,
+            @Nullable String region,
+            S3Fault... faults) {
         server = ScriptedS3.playing(faults);
         connection = S3Connection.open(
                 new S3Settings(
                         bucket,
                         "p/",
-                        "eu-west-3",
+                        region,
                         endpoint.apply(server),
                         S3Settings.Addressing.PATH,
                         null,

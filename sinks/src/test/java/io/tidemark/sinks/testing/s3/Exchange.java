@@ -43,6 +43,10 @@ final class Exchange {
         return request.query().getOrDefault(word, "");
     }
 
+    String header(String name) {
+        return request.header(name);
+    }
+
     private long contentLength() {
         String length = request.header("content-length");
         return length.isEmpty() ? 0 : Long.parseLong(length);

@@ -241,6 +241,23 @@ public final class S3Fault {
             });
         }
 
+        /**
+         * The server refuses requests that are signed for another region.
+         *
+         * @param message of the refusal, which has no body for HEAD
+         */
+        public S3Fault demandsRegion(String region, int status, String code, String message) {
+            return with(exchange -> {
+                exchange.readBody();
+                exchange.send(
+                        exchange.header("authorization").contains("/" + region + "/s3/")
+                                ? exchange.perform()
+                                : S3Answer.xml(
+                                        status,
+                                        "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>"));
+            });
+        }
+
         /** The server executes the request, but answers "access denied" if there is no such key. */
         public S3Fault hidesAbsence() {
             return with(exchange -> {

@@ -37,7 +37,9 @@ public final class BucketSettings {
             new SettingType.Token("the name of a region"),
             null,
             Disclosure.OPEN,
-            "The bucket's region. Without it, the region of the environment, the profile or the instance is used.",
+            "The bucket's region. Without it, the region of the environment, the profile or the instance is used."
+                    + " With an endpoint, us-east-1 is tried first; if the store refuses it, Tidemark takes the region that the store names, or else that of"
+                    + " AWS_REGION or the profile.",
             "eu-west-3");
 
     public static final Setting<URI> ENDPOINT = new Setting<>(
