@@ -14,7 +14,8 @@ import reactor.core.publisher.Mono;
  * <li><b>Durable before answered.</b> When {@link #putIfAbsent} emits either outcome, the object survives a power failure, and
  * {@code get} and {@code list} find it at once.
  * <li><b>Nothing is overwritten.</b> Of any number of puts of one name, exactly one returns {@link PutOutcome#CREATED}. The
- * store decides this by its own atomic condition, not by a check before the write.
+ * store decides this by its own atomic condition, not by a check before the write. A bucket without conditional writes keeps this
+ * promise only within the limits that {@code WriteOptions.Condition} names.
  * <li><b>Absent means absent.</b> {@link ObjectMissing}, an empty {@link #stat} and a listing without the name mean that the
  * store has answered and has no such object. If its root is gone, or if it refuses or does not answer in time, the call fails
  * with another error.

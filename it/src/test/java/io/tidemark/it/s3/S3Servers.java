@@ -23,6 +23,7 @@ public final class S3Servers {
     private @Nullable S3Proxy proxy;
     private @Nullable VersityGateway versity;
     private @Nullable Minio minio;
+    private @Nullable Garage garage;
     private @Nullable SeaweedFs seaweedFs;
 
     S3Servers() {
@@ -74,6 +75,14 @@ public final class S3Servers {
         return seaweedFs;
     }
 
+    /** Returns the shared Garage, on the same terms. */
+    public synchronized Garage garage() {
+        if (garage == null) {
+            garage = new Garage(newDirectory("garage"));
+        }
+        return garage;
+    }
+
     private Path newDirectory(String name) {
         try {
             return Files.createDirectory(
@@ -97,6 +106,9 @@ public final class S3Servers {
         }
         if (seaweedFs != null) {
             seaweedFs.close();
+        }
+        if (garage != null) {
+            garage.close();
         }
         ScratchDirectory.delete(directory);
     }

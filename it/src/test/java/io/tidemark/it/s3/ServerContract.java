@@ -46,7 +46,11 @@ abstract class ServerContract extends ObjectStoreContract {
 
     @BeforeAll
     final void connect() {
-        connection = connected(server().newBucket(), WriteOptions.PLAIN);
+        connection = connected(server().newBucket(), writing());
+    }
+
+    WriteOptions writing() {
+        return WriteOptions.PLAIN;
     }
 
     final S3Connection connected(String bucket, WriteOptions write) {

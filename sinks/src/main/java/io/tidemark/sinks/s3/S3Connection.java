@@ -4,11 +4,14 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
+import io.tidemark.sinks.upload.Upload;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -52,6 +55,7 @@ public final class S3Connection implements AutoCloseable {
     private final S3AsyncClient client;
     private final Tools tools;
     private final SigningRegion region;
+    private final Set<Upload.Form> unconditional = ConcurrentHashMap.newKeySet();
     private final AtomicReference<SortedListing.Order> order;
 
     /** For the time limits of requests. The SDK's own threads would outlive {@link #close} until the limit of a cancelled request has passed. */
@@ -148,7 +152,7 @@ public final class S3Connection implements AutoCloseable {
                 tools,
                 timer);
         return new S3Store(
-                requests,
+                requests.puts(unconditional),
                 new BucketRequests(client, settings.bucket(), requests),
                 new SortedListing(requests.listing(), requests.root(), order),
                 settings,

@@ -159,6 +159,11 @@ final class S3Failure {
                 && List.of(codes).contains(code(answer));
     }
 
+    static boolean isNotImplemented(Throwable failure) {
+        return failure.getCause() instanceof S3Exception answer
+                && (answer.statusCode() == 501 || code(answer).equals("NotImplemented"));
+    }
+
     /** Returns whether other credentials might be accepted. An answer to HEAD has no code; its status is 400 if a token has expired. */
     static boolean isAboutCredentials(Throwable failure) {
         return failure.getCause() instanceof S3Exception answer

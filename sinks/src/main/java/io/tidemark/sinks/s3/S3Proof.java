@@ -4,8 +4,11 @@ import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.answer.AnswerProof;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.async.SdkPublisher;
@@ -24,6 +27,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.ListPartsResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * Fails each request whose answer does not prove its result. The SDK takes every status from 200 to 299 for success, and fills the fields
@@ -33,12 +37,14 @@ import software.amazon.awssdk.services.s3.model.ListPartsResponse;
  */
 final class S3Proof implements ExecutionInterceptor {
     private static final ExecutionAttribute<BodyBeginning> BODY = new ExecutionAttribute<>("TidemarkBodyBeginning");
+    private static final Pattern REGION = Pattern.compile("<Region>(" + SigningRegion.NAME + ")</Region>");
     private static final String LISTING = "ListBucketResult";
 
     @Override
     public Optional<Publisher<ByteBuffer>> modifyAsyncHttpResponseContent(
             Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
-        if (context.request() instanceof GetObjectRequest) {
+        if (context.request() instanceof GetObjectRequest
+                && context.httpResponse().isSuccessful()) {
             return context.responsePublisher();
         }
         BodyBeginning body = new BodyBeginning();
@@ -48,6 +54,21 @@ final class S3Proof implements ExecutionInterceptor {
                     body.add(buffer);
                     return buffer;
                 }));
+    }
+
+    /** The SDK drops the body of an error. {@link SigningRegion} needs one element of it; the rest may repeat secrets. */
+    @Override
+    public Throwable modifyException(Context.FailedExecution context, ExecutionAttributes attributes) {
+        BodyBeginning body = attributes.getAttribute(BODY);
+        Matcher region = REGION.matcher(body == null ? "" : body.text());
+        if (context.exception() instanceof S3Exception answer && answer.awsErrorDetails() != null && region.find()) {
+            return answer.toBuilder()
+                    .awsErrorDetails(answer.awsErrorDetails().toBuilder()
+                            .rawResponse(SdkBytes.fromUtf8String(region.group(1)))
+                            .build())
+                    .build();
+        }
+        return context.exception();
     }
 
     @Override

@@ -3,14 +3,13 @@ package io.tidemark.sinks.s3;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
-import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.s3.S3Failure.Request;
-import io.tidemark.sinks.upload.Part;
+import io.tidemark.sinks.upload.Upload;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,13 +20,9 @@ import reactor.core.publisher.Mono;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
-import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
-import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.RequestPayer;
 import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /**
  * The requests about objects, each in one method. A request is sent when its result is subscribed to. It starts on the file
@@ -36,17 +31,11 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
  * <p>Source: Amazon S3 API Reference; docs/FORMAT.md.
  */
 final class S3Requests {
-    private static final String NONE = "*";
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
 
     /** Time limit for requests that the store answers from its metadata. */
     static final Duration QUICK = Duration.ofSeconds(60);
-    /**
-     * Time limit for requests that carry bytes or put many parts together. The connection's own limits end a request in which
-     * nothing moves.
-     */
-    private static final Duration LONG = Duration.ofMinutes(30);
     /** How long a cancelled read may keep its connection. On a busy host, answers take seconds. */
     private static final Duration AFTER_CANCEL = Duration.ofSeconds(10);
 
@@ -79,6 +68,11 @@ final class S3Requests {
 
     ObjectListing listing() {
         return new ObjectListing(client, settings.bucket(), this, null);
+    }
+
+    /** @param unconditional see {@link PutRequests} */
+    PutRequests puts(Set<Upload.Form> unconditional) {
+        return new PutRequests(client, settings, this, tools, unconditional);
     }
 
     String key(ObjectName name) {
@@ -121,113 +115,6 @@ final class S3Requests {
         return Mono.fromFuture(() -> failure.translating(asked, request))
                 .subscribeOn(tools.files())
                 .publishOn(tools.files());
-    }
-
-    /** Stores an object with one request. */
-    Mono<PutOutcome> put(ObjectName name, Part content) {
-        String key = key(name);
-        return onlyOnce(call(
-                toMake(key),
-                () -> client.putObject(
-                        request -> {
-                            request.bucket(settings.bucket())
-                                    .key(key)
-                                    .contentLength((long) content.size())
-                                    .ifNoneMatch(condition())
-                                    .storageClass(storageClass(name))
-                                    .serverSideEncryption(encryption())
-                                    .ssekmsKeyId(kmsKey())
-                                    .requestPayer(payer())
-                                    .overrideConfiguration(within(LONG));
-                            if (settings.write().checksum() == WriteOptions.Checksum.CRC32C) {
-                                request.checksumCRC32C(content.checksum());
-                            }
-                            WriteOptions.Lock lock = settings.write().lock();
-                            if (lock != null) {
-                                request.objectLockMode(mode(lock)).objectLockRetainUntilDate(until(lock));
-                            }
-                        },
-                        S3Upload.body(content))));
-    }
-
-    /**
-     * Names the permissions for making an object. A lock and a KMS key need further ones, which the store's answer does not
-     * always name.
-     */
-    private Request toMake(String key) {
-        String lock =
-                settings.write().lock() == null ? "" : ", s3:PutObjectRetention for the lock (object-lock.retention)";
-        String kms = settings.write().encryption() instanceof WriteOptions.Encryption.Kms
-                ? ", kms:GenerateDataKey and kms:Decrypt for its key"
-                : "";
-        return new Request("s3:PutObject", where(key), lock + kms);
-    }
-
-    /** Begins a multipart upload and returns its id. */
-    Mono<String> createUpload(ObjectName name) {
-        String key = key(name);
-        return call(
-                        toMake(key),
-                        () -> client.createMultipartUpload(request -> {
-                            request.bucket(settings.bucket())
-                                    .key(key)
-                                    .storageClass(storageClass(name))
-                                    .serverSideEncryption(encryption())
-                                    .ssekmsKeyId(kmsKey())
-                                    .requestPayer(payer())
-                                    .overrideConfiguration(within(QUICK));
-                            if (settings.write().checksum() == WriteOptions.Checksum.CRC32C) {
-                                request.checksumAlgorithm(ChecksumAlgorithm.CRC32_C);
-                            }
-                            WriteOptions.Lock lock = settings.write().lock();
-                            if (lock != null) {
-                                request.objectLockMode(mode(lock)).objectLockRetainUntilDate(until(lock));
-                            }
-                        }))
-                .map(answer -> answer.uploadId());
-    }
-
-    /** Uploads one part. A part with the same number is replaced. */
-    Mono<CompletedPart> uploadPart(ObjectName name, String upload, int number, Part content) {
-        String key = key(name);
-        boolean checked = settings.write().checksum() == WriteOptions.Checksum.CRC32C;
-        return call(
-                        new Request("s3:PutObject", where(key) + " part " + number),
-                        () -> client.uploadPart(
-                                request -> {
-                                    request.bucket(settings.bucket())
-                                            .key(key)
-                                            .uploadId(upload)
-                                            .partNumber(number)
-                                            .contentLength((long) content.size())
-                                            .requestPayer(payer())
-                                            .overrideConfiguration(within(LONG));
-                                    if (checked) {
-                                        request.checksumCRC32C(content.checksum());
-                                    }
-                                },
-                                S3Upload.body(content)))
-                .map(answer -> CompletedPart.builder()
-                        .partNumber(number)
-                        .eTag(answer.eTag())
-                        .checksumCRC32C(checked ? content.checksum() : null)
-                        .build());
-    }
-
-    /**
-     * Makes the object from its parts, unless the name is taken. An answer with status 200 may still have an error in its body.
-     */
-    Mono<PutOutcome> completeUpload(ObjectName name, String upload, List<CompletedPart> parts) {
-        String key = key(name);
-        return onlyOnce(call(
-                new Request("s3:PutObject", where(key)),
-                () -> client.completeMultipartUpload(request -> request.bucket(settings.bucket())
-                        .key(key)
-                        .uploadId(upload)
-                        .ifNoneMatch(condition())
-                        .requestPayer(payer())
-                        .multipartUpload(made -> made.parts(parts))
-                        .overrideConfiguration(within(LONG)))));
     }
 
     /** @param range in the form of the HTTP header; null for the whole object */
@@ -344,49 +231,9 @@ final class S3Requests {
                 .then();
     }
 
-    /**
-     * Returns {@link PutOutcome#PRESENT} if the store refused the put because the name is taken. Its error has status 412, or
-     * is in the body of an answer with status 200, which it had begun before it checked the name.
-     */
-    private static Mono<PutOutcome> onlyOnce(Mono<?> put) {
-        return put.thenReturn(PutOutcome.CREATED)
-                .onErrorReturn(error -> S3Failure.hasCode(error, "PreconditionFailed"), PutOutcome.PRESENT);
-    }
-
-    private @Nullable String storageClass(ObjectName name) {
-        String configured = settings.write().storageClass();
-        return configured != null && tools.shortLived().test(name) ? "STANDARD" : configured;
-    }
-
-    private @Nullable String condition() {
-        return settings.write().condition() == WriteOptions.Condition.IF_NONE_MATCH ? NONE : null;
-    }
-
     @Nullable
     RequestPayer payer() {
         return settings.payer() == S3Settings.Payer.REQUESTER ? RequestPayer.REQUESTER : null;
-    }
-
-    private @Nullable ServerSideEncryption encryption() {
-        WriteOptions.Encryption encryption = settings.write().encryption();
-        if (encryption == null) {
-            return null;
-        }
-        return encryption instanceof WriteOptions.Encryption.Kms
-                ? ServerSideEncryption.AWS_KMS
-                : ServerSideEncryption.AES256;
-    }
-
-    private @Nullable String kmsKey() {
-        return settings.write().encryption() instanceof WriteOptions.Encryption.Kms kms ? kms.keyId() : null;
-    }
-
-    private static ObjectLockMode mode(WriteOptions.Lock lock) {
-        return ObjectLockMode.valueOf(lock.mode().name());
-    }
-
-    private Instant until(WriteOptions.Lock lock) {
-        return tools.clock().instant().plus(lock.retention());
     }
 
     static AwsRequestOverrideConfiguration within(Duration time) {

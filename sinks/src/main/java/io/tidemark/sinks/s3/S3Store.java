@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -44,6 +45,8 @@ public final class S3Store implements ObjectStore {
     private static final int DELETED_AT_ONCE = 1000;
 
     private final S3Requests requests;
+    private final PutRequests puts;
+    private final @Nullable NameClaim claim;
     private final BucketRequests bucket;
     private final SortedListing listing;
     private final S3Settings settings;
@@ -52,13 +55,17 @@ public final class S3Store implements ObjectStore {
     private final StoreCapabilities capabilities;
 
     S3Store(
-            S3Requests requests,
+            PutRequests puts,
             BucketRequests bucket,
             SortedListing listing,
             S3Settings settings,
             S3Connection.Tools tools) {
         this.listing = listing;
-        this.requests = requests;
+        this.puts = puts;
+        this.claim = settings.write().condition() == WriteOptions.Condition.CLAIM
+                ? new NameClaim(puts, listing, tools.shortLived().negate())
+                : null;
+        this.requests = puts.requests();
         this.bucket = bucket;
         this.settings = settings;
         this.tools = tools;
@@ -78,18 +85,22 @@ public final class S3Store implements ObjectStore {
      * @return this store; fails with {@link StoreUnsuitable} if the bucket is missing, overwrites objects or lists them wrongly
      */
     public Mono<ObjectStore> tried(ObjectName trial) {
-        Mono<Void> conditions = settings.write().condition() == WriteOptions.Condition.SINGLE_WRITER
+        return tried(trial, "take another store, or set the repository's s3.conditional-writes or s3.single-writer");
+    }
+
+    /** @param advice the hint for a store without conditional writes */
+    public Mono<ObjectStore> tried(ObjectName trial, String advice) {
+        Mono<Void> conditions = settings.write().condition() != WriteOptions.Condition.IF_NONE_MATCH
                 ? Mono.empty()
                 : new ConditionTrial(this)
                         .run(trial)
                         .onErrorMap(
-                                StoreUnsuitable.class,
-                                e -> new StoreUnsuitable(
-                                        e.getMessage()
-                                                + "\nHINT: two servers could destroy each other's segments there; take"
-                                                + " another store, or, if one node and nobody else will ever write,"
-                                                + " spell it out with the repository's s3.single-writer: <node>",
-                                        e));
+                                error -> error instanceof StoreUnsuitable
+                                        && (error.getCause() == null || S3Failure.isNotImplemented(error)),
+                                error -> new StoreUnsuitable(
+                                        String.valueOf(error.getMessage()).replaceFirst("(?s)\nHINT: .*", "")
+                                                + "\nHINT: " + advice,
+                                        error));
         SortedListing inShortPages =
                 new SortedListing(listing.pages().withPagesOf(ListingTrial.PAGE), listing.root(), listing.order());
         Mono<Void> listings =
@@ -113,8 +124,8 @@ public final class S3Store implements ObjectStore {
 
     private Mono<PutOutcome> put(Upload.Object object) {
         Mono<PutOutcome> upload = Upload.of(
-                new S3Upload(requests, bucket, object.name()), object, plan, tools.memory(), tools.partRetry());
-        return settings.write().condition() == WriteOptions.Condition.IF_NONE_MATCH
+                new S3Upload(puts, bucket, claim, object.name()), object, plan, tools.memory(), tools.partRetry());
+        return settings.write().condition() != WriteOptions.Condition.SINGLE_WRITER
                 ? upload
                 : stat(object.name()).map(there -> PutOutcome.PRESENT).switchIfEmpty(upload);
     }

@@ -2,8 +2,6 @@ package io.tidemark.sinks.s3;
 
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -22,9 +20,7 @@ final class SigningRegion {
 
     static final String USUAL = "us-east-1";
 
-    /** Garage's words, and those of Amazon, MinIO and Scaleway. */
-    private static final Pattern NAMED =
-            Pattern.compile("expected: '[0-9]{8}/([\\w.-]{1,63})/s3/|expecting '([\\w.-]{1,63})'");
+    static final String NAME = "[\\w.-]{1,63}";
 
     private static final String[] REFUSALS = {
         "AuthorizationHeaderMalformed",
@@ -98,15 +94,16 @@ final class SigningRegion {
         if (details == null) {
             return null;
         }
-        Matcher words = NAMED.matcher(String.valueOf(details.errorMessage()));
-        if (words.find()) {
-            return Objects.requireNonNullElse(words.group(1), words.group(2));
+        // S3Proof has put the element Region of the error's XML there.
+        if (details.rawResponse() != null
+                && details.rawResponse().asUtf8String().matches(NAME)) {
+            return details.rawResponse().asUtf8String();
         }
         return details.sdkHttpResponse() == null
                 ? null
                 : details.sdkHttpResponse()
                         .firstMatchingHeader("x-amz-bucket-region")
-                        .filter(region -> region.matches("[\\w.-]{1,63}"))
+                        .filter(region -> region.matches(NAME))
                         .orElse(null);
     }
 

@@ -67,6 +67,11 @@ public record WriteOptions(
          * Tidemark checks the name before it writes. This is safe only while one process at a time writes to the cluster's
          * root. It is for stores without conditional writes.
          */
-        SINGLE_WRITER
+        SINGLE_WRITER,
+        /**
+         * For many writers on a store without conditional writes. A writer claims the name with a temporary object, and writes only if the name
+         * is free and nobody else has a claim. A claim counts for one minute. {@code If-None-Match: *} is sent too, unless the store refuses it.
+         */
+        CLAIM
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreUnsuitable;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
 
 /** The SDK reads the property {@code aws.region} as it reads {@code AWS_REGION}. */
 final class SigningRegionTest {
@@ -29,7 +31,7 @@ final class SigningRegionTest {
                     "garage",
                     400,
                     "AuthorizationHeaderMalformed",
-                    "Authorization header malformed, unexpected scope: '20261127/us-east-1/s3/aws4_request', expected: '20261127/garage/s3/aws4_request'");
+                    "<Message>unexpected scope: 20261127/us-east-1/s3/aws4_request</Message><Region>garage</Region>");
 
     private Scripted scripted;
 
@@ -54,7 +56,7 @@ final class SigningRegionTest {
     @CsvSource({"400, AuthorizationHeaderMalformed", "403, SignatureDoesNotMatch"})
     void regionOfTheEnvironment_isUsedIfTheStoreRefusesTheUsualOne(int status, String code) {
         System.setProperty(VARIABLE, "fr-par");
-        S3Store store = playing(null, S3Fault.any().demandsRegion("fr-par", status, code, "no"));
+        S3Store store = playing(null, S3Fault.any().demandsRegion("fr-par", status, code, ""));
 
         assertThat(put(store)).isEqualTo(PutOutcome.CREATED);
         assertThat(put(store)).isEqualTo(PutOutcome.PRESENT);
@@ -66,7 +68,7 @@ final class SigningRegionTest {
     void strayRegionOfTheEnvironment_changesNothing() {
         System.setProperty(VARIABLE, "eu-west-3");
         S3Store store =
-                playing(null, S3Fault.any().demandsRegion("us-east-1", 400, "AuthorizationHeaderMalformed", "no"));
+                playing(null, S3Fault.any().demandsRegion("us-east-1", 400, "AuthorizationHeaderMalformed", ""));
 
         assertThat(put(store)).isEqualTo(PutOutcome.CREATED);
 
@@ -93,6 +95,13 @@ final class SigningRegionTest {
 
         assertThat(Flux.range(0, 8).flatMap(any -> store.stat(NAME)).count().block(PATIENCE))
                 .isEqualTo(8);
+    }
+
+    @Test
+    void regionThatTheStoreNames_isUsedByAFirstGet() {
+        S3Store store = playing(null, GARAGE);
+
+        StepVerifier.create(store.get(NAME)).expectError(ObjectMissing.class).verify(PATIENCE);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.config.KeyLikeText;
 import io.tidemark.pipeline.config.RepositoryPlace.Bucket;
 import io.tidemark.pipeline.config.RepositoryPlace.BucketIdentity;
 import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.config.declaration.BucketSettings;
 import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.AccessRefused;
@@ -105,13 +106,18 @@ final class Buckets {
     }
 
     /** Returns the same store, after a trial whether writers can replace each other's objects there. They must not. */
-    Mono<ObjectStore> tried(Bucket bucket, String cluster) {
+    Mono<ObjectStore> tried(String repository, Bucket bucket, String cluster) {
         // The name of the object for the trial is that of an index, which anybody who may delete objects may delete at
         // any time.
         byte[] id = new byte[16];
         random.nextBytes(id);
         return store(bucket, cluster)
-                .tried(ObjectNames.index("check/" + HexFormat.of().formatHex(id)));
+                .tried(
+                        ObjectNames.index("check/" + HexFormat.of().formatHex(id)),
+                        "this store has no conditional writes. To use it from every node, add --set "
+                                + BucketSettings.CONDITIONAL_WRITES.key(repository)
+                                + "=optional to setup, or put that setting into the configuration. Tidemark then keeps writers apart by itself, but one that stalls"
+                                + " for more than a minute can replace another one's object: see docs/platforms/buckets.md");
     }
 
     private S3Credentials credentials(BucketIdentity identity) {

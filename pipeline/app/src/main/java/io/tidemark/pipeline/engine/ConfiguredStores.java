@@ -6,6 +6,7 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.declaration.BucketSettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -107,8 +108,14 @@ final class ConfiguredStores implements Stores {
         RepositoryPlace.Bucket bucket = (RepositoryPlace.Bucket) repository.place();
         String why = whyNotToWrite(cluster, bucket);
         return why == null
-                ? buckets().tried(bucket, cluster.name()).map(store -> flowing(cluster, repository, store))
-                : Mono.error(() -> new StoreFailed("init in " + bucket.of(cluster.name()) + ": " + why));
+                ? buckets()
+                        .tried(repository.name(), bucket, cluster.name())
+                        .map(store -> flowing(cluster, repository, store))
+                : Mono.error(() -> new StoreFailed(
+                        "init in " + bucket.of(cluster.name()) + ": " + why,
+                        "give " + BucketSettings.SINGLE_WRITER.key(repository.name())
+                                + " the name of this node. To let every node write, remove that setting, and set "
+                                + BucketSettings.CONDITIONAL_WRITES.key(repository.name()) + "=optional"));
     }
 
     /** See {@link Site#ask}. */

@@ -33,7 +33,7 @@ final class Bucket {
     static final class Stored {
         final byte[] content;
         final String etag;
-        final Instant modified = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        volatile Instant modified = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         final Map<String, String> headers;
 
         @Nullable

@@ -244,17 +244,15 @@ public final class S3Fault {
         /**
          * The server refuses requests that are signed for another region.
          *
-         * @param message of the refusal, which has no body for HEAD
+         * @param more further elements of the error's XML
          */
-        public S3Fault demandsRegion(String region, int status, String code, String message) {
+        public S3Fault demandsRegion(String region, int status, String code, String more) {
             return with(exchange -> {
                 exchange.readBody();
                 exchange.send(
                         exchange.header("authorization").contains("/" + region + "/s3/")
                                 ? exchange.perform()
-                                : S3Answer.xml(
-                                        status,
-                                        "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>"));
+                                : S3Answer.xml(status, "<Error><Code>" + code + "</Code>" + more + "</Error>"));
             });
         }
 

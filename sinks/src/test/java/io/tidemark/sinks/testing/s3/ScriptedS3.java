@@ -12,10 +12,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -97,6 +100,12 @@ public final class ScriptedS3 implements AutoCloseable {
     /** Stores an object in {@value #BUCKET} directly, without any fault. */
     public void plant(String key, byte[] content) {
         bucket().put(key, content.clone(), Map.of());
+    }
+
+    /** Makes an object of {@value #BUCKET} older. */
+    public void age(String key, Duration time) {
+        Bucket.Stored object = Objects.requireNonNull(bucket().find(key), key);
+        object.modified = Instant.now().minus(time);
     }
 
     /** Lists {@value #BUCKET} as SeaweedFS does: {@code a/z} comes before {@code a-b} and {@code a.b}. */

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecoverySheet {
     /** The settings that say where a repository is, and how its store is spoken to. */
     private static final Pattern PLACE = Pattern.compile(
-            ".*\\.(required|directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays|identity|client-id"
+            ".*\\.(required|directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays|conditional-writes|identity|client-id"
                     + "|sftp\\.(host|port|user|path|fingerprint))");
 
     /** The settings that name the credentials for Azure or Google Cloud. No variable can stand in for them. */

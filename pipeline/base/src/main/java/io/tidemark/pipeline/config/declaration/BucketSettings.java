@@ -5,6 +5,7 @@ import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
 import io.tidemark.sinks.s3.S3Settings.Addressing;
 import io.tidemark.sinks.s3.S3Settings.Payer;
 import io.tidemark.sinks.s3.WriteOptions.Checksum;
+import io.tidemark.sinks.s3.WriteOptions.Condition;
 import io.tidemark.sinks.s3.WriteOptions.Encryption;
 import io.tidemark.sinks.s3.WriteOptions.Lock;
 import java.net.URI;
@@ -171,6 +172,18 @@ public final class BucketSettings {
                     + " header. It cannot be combined with object-lock.retention, because S3 accepts no locked object without a checksum.",
             "crc32c");
 
+    public static final Setting<Condition> CONDITIONAL_WRITES = new Setting<>(
+            "repository.*.s3.conditional-writes",
+            new Choice<>(List.of(
+                    new Choice.Word<>("required", Condition.IF_NONE_MATCH),
+                    new Choice.Word<>("optional", Condition.CLAIM))),
+            "required",
+            Disclosure.OPEN,
+            "`optional` lets every node write to a store without conditional writes, such as Garage, which `init` refuses otherwise. Writers then"
+                    + " claim a name before they write it, which takes six requests in place of one. A writer that stalls for more than a minute"
+                    + " can still replace another one's object. Every node needs this setting.",
+            "optional");
+
     public static final Setting<String> SINGLE_WRITER = new Setting<>(
             "repository.*.s3.single-writer",
             new SettingType.NodeText(),
@@ -178,7 +191,7 @@ public final class BucketSettings {
             Disclosure.OPEN,
             "Only for a store without conditional writes, which `init` refuses otherwise: the name of the only node that will ever"
                     + " write there. Tidemark refuses to write from another node, but nothing protects against two processes of the same node"
-                    + " that write at the same time.",
+                    + " that write at the same time. For a cluster with standbys, use conditional-writes instead.",
             "db1-main");
 
     public static final Setting<Long> PART_SIZE = new Setting<>(
@@ -208,6 +221,7 @@ public final class BucketSettings {
             LOCK_RETENTION,
             REQUESTER_PAYS,
             CHECKSUM,
+            CONDITIONAL_WRITES,
             SINGLE_WRITER,
             PART_SIZE);
 

@@ -32,7 +32,14 @@ final class BucketValues {
         Path trust = values.orNull(BucketSettings.TRUST, name);
         RepositoryPlace.BucketIdentity identity = identity(name);
         String singleWriter = values.orNull(BucketSettings.SINGLE_WRITER, name);
-        WriteOptions write = write(name, singleWriter == null ? Condition.IF_NONE_MATCH : Condition.SINGLE_WRITER);
+        Condition condition = values.required(BucketSettings.CONDITIONAL_WRITES, name);
+        if (singleWriter != null && condition == Condition.CLAIM) {
+            String key = BucketSettings.SINGLE_WRITER.key(name);
+            faults.add(
+                    values.originOf(key),
+                    key + ": remove it, because conditional-writes: optional lets every node write");
+        }
+        WriteOptions write = write(name, singleWriter == null ? condition : Condition.SINGLE_WRITER);
         Payer payer = values.required(BucketSettings.REQUESTER_PAYS, name);
         int partBytes = values.required(BucketSettings.PART_SIZE, name).intValue();
         if (bucket.isEmpty()) {

@@ -129,6 +129,18 @@ final class BucketSettingsTest {
         assertThat(bucket("bucket=b", "checksum=none").s3().write().checksum()).isEqualTo(WriteOptions.Checksum.NONE);
     }
 
+    @Test
+    void conditionalWrites_areRequired_unlessTheyAreCalledOptional() {
+        assertThat(bucket("bucket=b").s3().write().condition()).isEqualTo(WriteOptions.Condition.IF_NONE_MATCH);
+        assertThat(bucket("bucket=b", "conditional-writes=optional")
+                        .s3()
+                        .write()
+                        .condition())
+                .isEqualTo(WriteOptions.Condition.CLAIM);
+        assertThat(fault("bucket=b", "conditional-writes=optional", "single-writer=db1"))
+                .contains("repository.paris.s3.single-writer: remove it");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"backups--usw2-az1--x-s3", "b--use1-dfw2-az1--x-s3", "ap--use1-az4--xa-s3"})
     void aDirectoryBucket_isRefusedByItsName(String name) {

@@ -26,6 +26,7 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.StoredObject;
+import io.tidemark.sinks.s3.WriteOptions.Condition;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -70,12 +71,20 @@ public record StoreProbe(
                     checked + " does not stop writers from replacing each other's objects; only node "
                             + bucket.singleWriter() + " may write (s3.single-writer)",
                     "a store with conditional writes protects against a second server and a second process");
+        } else if (condition() == Condition.CLAIM) {
+            report.ok(checked + ": writers claim a name before they write it (s3.conditional-writes: optional)");
         }
+    }
+
+    private Condition condition() {
+        return checked.place() instanceof RepositoryPlace.Bucket bucket
+                ? bucket.s3().write().condition()
+                : Condition.IF_NONE_MATCH;
     }
 
     private void tryStore(ProbeReport report, Repository repository) {
         // Several writers put the same name at once, unless the store is known not to decide between them.
-        if (!(checked.place() instanceof RepositoryPlace.Bucket bucket && bucket.singleWriter() != null)) {
+        if (condition() == Condition.IF_NONE_MATCH) {
             try {
                 awaitDone(new ConditionTrial(repository.store()).run(ObjectNames.index(PLACE + hex(16))));
             } catch (StoreUnsuitable overwrites) {

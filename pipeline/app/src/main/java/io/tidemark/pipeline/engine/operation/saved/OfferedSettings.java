@@ -36,7 +36,7 @@ public final class OfferedSettings {
     /** The settings of a repository that say neither where it is nor who logs in. */
     private static final Pattern OF_ANY_PLACE = Pattern.compile(
             "repository\\.[^.]+\\.(required|retention\\..*|[^.]+\\.("
-                    + "storage-class|access-tier|encryption|kms-key|object-lock\\..*|checksum|single-writer|part-size))");
+                    + "storage-class|access-tier|encryption|kms-key|object-lock\\..*|checksum|conditional-writes|single-writer|part-size))");
 
     /** These have text as their value, which is only the name of something in the cluster or in the configuration. */
     private static final Pattern ONLY_A_NAME = Pattern.compile(

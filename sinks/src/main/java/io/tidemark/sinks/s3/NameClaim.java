@@ -1,0 +1,124 @@
+package io.tidemark.sinks.s3;
+
+import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.PutOutcome;
+import io.tidemark.sinks.StoreException;
+import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.StoredObject;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Keeps writers of one name apart on a store without conditional writes. A look before the write is not enough: two writers would both find
+ * the name free, and the slower one would replace an object that the other has already reported as stored.
+ *
+ * <p>So a writer first puts a claim of its own, and then lists the claims on that name. Of two writers, at least one sees the other's claim and
+ * steps back. A claim is deleted only after the write, so whoever lists later finds the object. This needs listings that show a new object at once.
+ *
+ * <p>Source: docs/FORMAT.md, section 8.
+ *
+ * @param isWorthIt false for objects that are soon replaced, and that many requests would delay. The writer only looks before and after
+ */
+record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> isWorthIt) {
+
+    /** After this time, by the store's clock, a claim is taken for that of a killed process. */
+    static final Duration LIFETIME = Duration.ofMinutes(1);
+
+    /** {@code check} deletes old objects there. */
+    private static final String PLACE = "index/check/claim-";
+
+    /**
+     * Runs the request that makes an object, if the name is free and nobody else is writing it.
+     *
+     * @param write as {@link PutRequests#put}
+     * @return {@link PutOutcome#PRESENT} also if another writer has replaced the object at once. Fails with {@link StoreUnavailable} while
+     *     another writer has a claim
+     */
+    Mono<PutOutcome> around(ObjectName name, Mono<String> write) {
+        if (!isWorthIt.test(name)) {
+            return ifFree(name, written(name, write));
+        }
+        String claims = PLACE + UUID.nameUUIDFromBytes(name.value().getBytes(StandardCharsets.US_ASCII)) + ".";
+        return Mono.usingWhen(
+                Mono.fromSupplier(() -> ObjectName.of(claims
+                        + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()))),
+                ours -> puts.putEmpty(ours)
+                        .then(listing.list(claims, "").collectList())
+                        .flatMap(all -> isAlone(ours, all))
+                        .flatMap(alone -> ifFree(name, alone ? written(name, write) : Mono.error(() -> busy(name)))),
+                this::release);
+    }
+
+    /** Also deletes the claims of killed processes. */
+    private Mono<Boolean> isAlone(ObjectName ours, List<StoredObject> claims) {
+        Instant now = claims.stream()
+                .filter(claim -> claim.name().equals(ours))
+                .map(StoredObject::modified)
+                .findAny()
+                .orElse(null);
+        if (now == null) {
+            return Mono.error(new StoreUnavailable(
+                    "put " + where(ours) + ": the object is not listed, so writers cannot be kept apart"
+                            + "\nHINT: without conditional writes, the store must list a new object at once",
+                    null));
+        }
+        List<StoredObject> old = claims.stream()
+                .filter(claim -> claim.modified().plus(LIFETIME).isBefore(now))
+                .toList();
+        return Flux.fromIterable(old)
+                .transform(inTurn(claim -> release(claim.name())))
+                .then(Mono.just(claims.size() - old.size() == 1));
+    }
+
+    private Mono<Void> release(ObjectName claim) {
+        return puts.requests().delete(claim).onErrorComplete(StoreException.class);
+    }
+
+    private Mono<PutOutcome> ifFree(ObjectName name, Mono<PutOutcome> next) {
+        return listing.pages()
+                .has(puts.requests().key(name))
+                .flatMap(taken -> taken ? Mono.just(PutOutcome.PRESENT) : next);
+    }
+
+    private StoreUnavailable busy(ObjectName name) {
+        return new StoreUnavailable(
+                "put " + where(name) + ": another writer has claimed this name" + "\nHINT: this passes within "
+                        + LIFETIME.toSeconds() + " seconds. If it comes back, do two servers archive the same WAL?",
+                null);
+    }
+
+    /**
+     * Writes, and looks whether the object is still ours. If that is not known, the error must not pass for a refusal of the write: the upload
+     * would be aborted, and Ceph would then delete the object's parts.
+     */
+    private Mono<PutOutcome> written(ObjectName name, Mono<String> write) {
+        return write.flatMap(ours -> puts.requests()
+                        .head(name)
+                        .mapNotNull(found -> found.eTag())
+                        .map(found -> bare(found).equals(bare(ours)) ? PutOutcome.CREATED : PutOutcome.PRESENT)
+                        .defaultIfEmpty(PutOutcome.CREATED)
+                        .onErrorMap(
+                                StoreException.class,
+                                unknown -> new StoreUnavailable(String.valueOf(unknown.getMessage()), unknown)))
+                .defaultIfEmpty(PutOutcome.PRESENT);
+    }
+
+    /** Stores differ in whether the XML of a completed upload has the ETag in quotes. */
+    private static String bare(String tag) {
+        return tag.replace("\"", "");
+    }
+
+    private String where(ObjectName name) {
+        return puts.requests().where(puts.requests().key(name));
+    }
+}
