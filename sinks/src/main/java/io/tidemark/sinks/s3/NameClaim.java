@@ -99,13 +99,15 @@ record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> 
 
     /**
      * Writes, and looks whether the object is still ours. If that is not known, the error must not pass for a refusal of the write: the upload
-     * would be aborted, and Ceph would then delete the object's parts.
+     * would be aborted, and Ceph would then delete the object's parts. Ceph 16 tells no ETag for an upload in parts, so there is nothing to compare.
      */
     private Mono<PutOutcome> written(ObjectName name, Mono<String> write) {
         return write.flatMap(ours -> puts.requests()
                         .head(name)
                         .mapNotNull(found -> found.eTag())
-                        .map(found -> bare(found).equals(bare(ours)) ? PutOutcome.CREATED : PutOutcome.PRESENT)
+                        .map(found -> ours.isEmpty() || bare(found).equals(bare(ours))
+                                ? PutOutcome.CREATED
+                                : PutOutcome.PRESENT)
                         .defaultIfEmpty(PutOutcome.CREATED)
                         .onErrorMap(
                                 StoreException.class,

@@ -128,7 +128,12 @@ final class S3Proof implements ExecutionInterceptor {
         if (response instanceof CreateMultipartUploadResponse begun) {
             answer.hasField("UploadId", begun.uploadId());
         } else if (response instanceof CompleteMultipartUploadResponse made) {
-            answer.hasField("ETag", made.eTag());
+            if ("".equals(made.eTag())) {
+                // Ceph 16 leaves this element empty.
+                answer.hasField("Key", made.key()).hasField("Location", made.location());
+            } else {
+                answer.hasField("ETag", made.eTag());
+            }
         } else if (response instanceof ListObjectsV2Response page && request instanceof ListObjectsV2Request asked) {
             objects(answer, asked, page);
         } else if (response instanceof ListObjectVersionsResponse page) {

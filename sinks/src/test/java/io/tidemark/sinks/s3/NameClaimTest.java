@@ -15,6 +15,7 @@ import io.tidemark.sinks.upload.Upload;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -115,6 +116,24 @@ final class NameClaimTest {
         assertThatThrownBy(() -> put(Upload.Form.IN_PARTS, 1).block(PATIENCE)).isInstanceOf(StoreUnavailable.class);
 
         assertThat(scripted.server.requests(S3Operation.ABORT_MULTIPART_UPLOAD)).isEmpty();
+    }
+
+    @Test
+    void completionWithAnEmptyETag_asCeph16SendsIt_hasMadeTheObject() {
+        scripted.server.play(
+                S3Fault.on(S3Operation.COMPLETE_MULTIPART_UPLOAD)
+                        .answersBody(
+                                200,
+                                "<CompleteMultipartUploadResult><Location>http://ceph/bucket/" + KEY
+                                        + "</Location><Bucket>bucket</Bucket><Key>" + KEY
+                                        + "</Key><ETag></ETag></CompleteMultipartUploadResult>"),
+                S3Fault.on(S3Operation.HEAD_OBJECT)
+                        .answers(
+                                200,
+                                "OK",
+                                Map.of("ETag", "\"0-1\"", "Last-Modified", "Fri, 27 Nov 2026 12:00:00 GMT")));
+
+        assertThat(put(Upload.Form.IN_PARTS, 1).block(PATIENCE)).isEqualTo(PutOutcome.CREATED);
     }
 
     /** Backblaze B2 answers so. */
