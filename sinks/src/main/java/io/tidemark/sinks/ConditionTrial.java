@@ -79,7 +79,7 @@ public final class ConditionTrial {
                 ? Mono.delay(
                         failure.asksToSlowDown()
                                 ? AFTER_SLOW_DOWN
-                                : FIRST_PAUSE.multipliedBy(1L << signal.totalRetries()))
+                                : Duration.ofNanos(FIRST_PAUSE.toNanos() << signal.totalRetries()))
                 : Mono.error(signal.failure());
     }
 
