@@ -33,7 +33,8 @@ final class SeaweedFsContractTest extends ServerContract {
                 .toList();
         Flux.fromIterable(all)
                 .flatMap(name -> store().putIfAbsent(ObjectName.of(name), ObjectBody.of(new byte[1])), 8)
-                .blockLast(Duration.ofMinutes(3));
+                .then()
+                .block(Duration.ofMinutes(3));
 
         assertThat(names("")).isEqualTo(all.stream().sorted().toList());
         assertThat(names("wal/2"))

@@ -16,6 +16,7 @@ import io.tidemark.sinks.testing.ObjectStoreContract;
 import io.tidemark.sinks.upload.PartMemory;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,7 +76,10 @@ abstract class ServerContract extends ObjectStoreContract {
                         Schedulers.boundedElastic(),
                         () -> Retry.max(0),
                         Clock.systemUTC(),
-                        file -> TrustAnchors.read(file, TlsFiles.Password.NONE).certificates()));
+                        file -> TrustAnchors.read(file, TlsFiles.Password.NONE).certificates(),
+                        name -> false,
+                        null,
+                        new Random(1)));
     }
 
     @AfterAll

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,7 +29,7 @@ import reactor.core.publisher.Mono;
  *
  * @param isWorthIt false for objects that are soon replaced, and that many requests would delay. The writer only looks before and after
  */
-record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> isWorthIt) {
+record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> isWorthIt, Random random) {
 
     /** After this time, by the store's clock, a claim is taken for that of a killed process. */
     static final Duration LIFETIME = Duration.ofMinutes(1);
@@ -50,8 +50,8 @@ record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> 
         }
         String claims = PLACE + UUID.nameUUIDFromBytes(name.value().getBytes(StandardCharsets.US_ASCII)) + ".";
         return Mono.usingWhen(
-                Mono.fromSupplier(() -> ObjectName.of(claims
-                        + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()))),
+                Mono.fromSupplier(() -> ObjectName.of(claims + HexFormat.of().toHexDigits(random.nextLong())))
+                        .subscribeOn(puts.tools().files()),
                 ours -> puts.putEmpty(ours)
                         .then(listing.list(claims, "").collectList())
                         .flatMap(all -> isAlone(ours, all))

@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -71,6 +72,7 @@ public final class S3Connection implements AutoCloseable {
      * @param certificates reads the file of {@link S3Settings#trust()}, or throws an error for the user
      * @param shortLived says which objects are soon deleted. They get the standard class in place of a configured one, which may be billed for weeks
      * @param proxy null to connect as the SDK does by itself
+     * @param random for the names of claims; any thread may use it. Only {@link WriteOptions.Condition#CLAIM} needs it
      */
     public record Tools(
             PartMemory memory,
@@ -79,7 +81,20 @@ public final class S3Connection implements AutoCloseable {
             Clock clock,
             Function<Path, List<X509Certificate>> certificates,
             Predicate<ObjectName> shortLived,
-            @Nullable HttpProxy proxy) {
+            @Nullable HttpProxy proxy,
+            @Nullable Random random) {
+
+        /** For a connection that claims no names. */
+        public Tools(
+                PartMemory memory,
+                Scheduler files,
+                Supplier<Retry> partRetry,
+                Clock clock,
+                Function<Path, List<X509Certificate>> certificates,
+                Predicate<ObjectName> shortLived,
+                @Nullable HttpProxy proxy) {
+            this(memory, files, partRetry, clock, certificates, shortLived, proxy, null);
+        }
         /** For a connection without a proxy, whose objects all get the configured storage class. */
         public Tools(
                 PartMemory memory,

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -63,7 +64,11 @@ public final class S3Store implements ObjectStore {
         this.listing = listing;
         this.puts = puts;
         this.claim = settings.write().condition() == WriteOptions.Condition.CLAIM
-                ? new NameClaim(puts, listing, tools.shortLived().negate())
+                ? new NameClaim(
+                        puts,
+                        listing,
+                        tools.shortLived().negate(),
+                        Objects.requireNonNull(tools.random(), "claims need Tools.random"))
                 : null;
         this.requests = puts.requests();
         this.bucket = bucket;

@@ -191,7 +191,7 @@ final class NameClaimTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        Flux.interval(Duration.ofMillis(10))
+        var unused = Flux.interval(Duration.ofMillis(10))
                 .onBackpressureDrop()
                 .publishOn(Schedulers.boundedElastic())
                 .filter(tick -> condition.getAsBoolean())

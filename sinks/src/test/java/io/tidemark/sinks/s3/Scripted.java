@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,10 @@ final class Scripted implements AutoCloseable {
                         files,
                         () -> Retry.fixedDelay(2, Duration.ofMillis(1)),
                         Clock.fixed(NOW, ZoneOffset.UTC),
-                        file -> List.of()));
+                        file -> List.of(),
+                        name -> false,
+                        null,
+                        new Random(1)));
     }
 
     S3Store store() {

@@ -91,7 +91,8 @@ final class SortedListingTest {
     void trial_acceptsBothOrders_andLeavesNothing() {
         scripted.server.listDirectoryByDirectory();
 
-        scripted.store().tried(ObjectName.of("index/check/trial")).block(PATIENCE);
+        assertThat(scripted.store().tried(ObjectName.of("index/check/trial")).block(PATIENCE))
+                .isNotNull();
 
         assertThat(scripted.server.keys()).isEmpty();
     }

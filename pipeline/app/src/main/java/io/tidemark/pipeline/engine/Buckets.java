@@ -82,7 +82,8 @@ final class Buckets {
                 engine.clock(),
                 Buckets::certificates,
                 ObjectNames::isShortLived,
-                proxy.get());
+                proxy.get(),
+                random);
         this.accessKey = new AccessKey(engine.environment());
     }
 
