@@ -23,6 +23,8 @@ public final class S3Servers {
     private @Nullable S3Proxy proxy;
     private @Nullable VersityGateway versity;
     private @Nullable Minio minio;
+    private @Nullable Garage garage;
+    private @Nullable SeaweedFs seaweedFs;
 
     S3Servers() {
         try {
@@ -65,6 +67,22 @@ public final class S3Servers {
         return minio;
     }
 
+    /** Returns the shared SeaweedFS, on the same terms. */
+    public synchronized SeaweedFs seaweedFs() {
+        if (seaweedFs == null) {
+            seaweedFs = new SeaweedFs(newDirectory("weed"));
+        }
+        return seaweedFs;
+    }
+
+    /** Returns the shared Garage, on the same terms. */
+    public synchronized Garage garage() {
+        if (garage == null) {
+            garage = new Garage(newDirectory("garage"));
+        }
+        return garage;
+    }
+
     private Path newDirectory(String name) {
         try {
             return Files.createDirectory(
@@ -85,6 +103,12 @@ public final class S3Servers {
         }
         if (minio != null) {
             minio.close();
+        }
+        if (seaweedFs != null) {
+            seaweedFs.close();
+        }
+        if (garage != null) {
+            garage.close();
         }
         ScratchDirectory.delete(directory);
     }

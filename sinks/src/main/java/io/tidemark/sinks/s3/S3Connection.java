@@ -4,15 +4,20 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
+import io.tidemark.sinks.upload.Upload;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -50,6 +55,9 @@ public final class S3Connection implements AutoCloseable {
     private final SdkAsyncHttpClient http;
     private final S3AsyncClient client;
     private final Tools tools;
+    private final SigningRegion region;
+    private final Set<Upload.Form> unconditional = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<SortedListing.Order> order;
 
     /** For the time limits of requests. The SDK's own threads would outlive {@link #close} until the limit of a cancelled request has passed. */
     private final ScheduledExecutorService timer;
@@ -64,6 +72,7 @@ public final class S3Connection implements AutoCloseable {
      * @param certificates reads the file of {@link S3Settings#trust()}, or throws an error for the user
      * @param shortLived says which objects are soon deleted. They get the standard class in place of a configured one, which may be billed for weeks
      * @param proxy null to connect as the SDK does by itself
+     * @param random for the names of claims; any thread may use it. Only {@link WriteOptions.Condition#CLAIM} needs it
      */
     public record Tools(
             PartMemory memory,
@@ -72,7 +81,20 @@ public final class S3Connection implements AutoCloseable {
             Clock clock,
             Function<Path, List<X509Certificate>> certificates,
             Predicate<ObjectName> shortLived,
-            @Nullable HttpProxy proxy) {
+            @Nullable HttpProxy proxy,
+            @Nullable Random random) {
+
+        /** For a connection that claims no names. */
+        public Tools(
+                PartMemory memory,
+                Scheduler files,
+                Supplier<Retry> partRetry,
+                Clock clock,
+                Function<Path, List<X509Certificate>> certificates,
+                Predicate<ObjectName> shortLived,
+                @Nullable HttpProxy proxy) {
+            this(memory, files, partRetry, clock, certificates, shortLived, proxy, null);
+        }
         /** For a connection without a proxy, whose objects all get the configured storage class. */
         public Tools(
                 PartMemory memory,
@@ -89,7 +111,6 @@ public final class S3Connection implements AutoCloseable {
             CredentialSource credentials,
             SdkEventLoopGroup loops,
             SdkAsyncHttpClient http,
-            S3AsyncClient client,
             ScheduledExecutorService timer,
             Tools tools) {
         this.timer = timer;
@@ -97,8 +118,12 @@ public final class S3Connection implements AutoCloseable {
         this.credentials = credentials;
         this.loops = loops;
         this.http = http;
-        this.client = client;
+        this.region = new SigningRegion(settings);
+        this.client = client(
+                settings, credentials, region, http, new AfterAnswer(loops.eventLoopGroup(), tools.files()), timer);
         this.tools = tools;
+        this.order = new AtomicReference<>(
+                settings.endpoint() == null ? SortedListing.Order.BYTES : SortedListing.Order.UNKNOWN);
     }
 
     /**
@@ -116,13 +141,11 @@ public final class S3Connection implements AutoCloseable {
                 ? http(settings, tools, loops).build()
                 : ProxiedClient.of(proxy, () -> http(settings, tools, loops));
         try {
-            Executor completions = new AfterAnswer(loops.eventLoopGroup(), tools.files());
             ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
                     LOOPS,
                     new ThreadFactoryBuilder().threadNamePrefix("s3-timer").build());
             timer.setRemoveOnCancelPolicy(true);
-            return new S3Connection(
-                    settings, source, loops, http, client(settings, source, http, completions, timer), timer, tools);
+            return new S3Connection(settings, source, loops, http, timer, tools);
         } catch (RuntimeException e) {
             http.close();
             end(loops);
@@ -140,10 +163,15 @@ public final class S3Connection implements AutoCloseable {
                 client,
                 settings,
                 settings.prefix() + root + "/",
-                new S3Failure(settings, credentials, tools.clock(), tools.proxy()),
+                new S3Failure(settings, credentials, region, tools.clock(), tools.proxy()),
                 tools,
                 timer);
-        return new S3Store(requests, new BucketRequests(client, settings.bucket(), requests), settings, tools);
+        return new S3Store(
+                requests.puts(unconditional),
+                new BucketRequests(client, settings.bucket(), requests),
+                new SortedListing(requests.listing(), requests.root(), order),
+                settings,
+                tools);
     }
 
     /** As {@link #store}, for callers that need only {@link ObjectStore}. */
@@ -177,12 +205,13 @@ public final class S3Connection implements AutoCloseable {
     private static S3AsyncClient client(
             S3Settings settings,
             CredentialSource source,
+            SigningRegion region,
             SdkAsyncHttpClient http,
             Executor completions,
             ScheduledExecutorService timer) {
         S3AsyncClientBuilder builder = S3AsyncClient.builder()
                 .credentialsProvider(source)
-                .putAuthScheme(new PlainHttpSigner())
+                .putAuthScheme(new PlainHttpSigner(region::current))
                 .httpClient(http)
                 .forcePathStyle(settings.addressing() == S3Settings.Addressing.PATH)
                 .multipartEnabled(false)
@@ -205,8 +234,7 @@ public final class S3Connection implements AutoCloseable {
         if (settings.region() != null) {
             builder.region(Region.of(settings.region()));
         } else if (settings.endpoint() != null) {
-            // Stores without regions expect this one in the signature.
-            builder.region(Region.US_EAST_1);
+            builder.region(Region.of(SigningRegion.USUAL));
         }
         return builder.build();
     }

@@ -5,7 +5,6 @@ import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ConditionTrial;
 import io.tidemark.sinks.InvalidName;
-import io.tidemark.sinks.LaterPages;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.LifecycleRule;
 import io.tidemark.sinks.LockRule;
@@ -20,16 +19,15 @@ import io.tidemark.sinks.StoredObject;
 import io.tidemark.sinks.answer.UnprovenAnswer;
 import io.tidemark.sinks.upload.PartPlan;
 import io.tidemark.sinks.upload.Upload;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.SynchronousSink;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
@@ -48,14 +46,31 @@ public final class S3Store implements ObjectStore {
     private static final int DELETED_AT_ONCE = 1000;
 
     private final S3Requests requests;
+    private final PutRequests puts;
+    private final @Nullable NameClaim claim;
     private final BucketRequests bucket;
+    private final SortedListing listing;
     private final S3Settings settings;
     private final S3Connection.Tools tools;
     private final PartPlan plan;
     private final StoreCapabilities capabilities;
 
-    S3Store(S3Requests requests, BucketRequests bucket, S3Settings settings, S3Connection.Tools tools) {
-        this.requests = requests;
+    S3Store(
+            PutRequests puts,
+            BucketRequests bucket,
+            SortedListing listing,
+            S3Settings settings,
+            S3Connection.Tools tools) {
+        this.listing = listing;
+        this.puts = puts;
+        this.claim = settings.write().condition() == WriteOptions.Condition.CLAIM
+                ? new NameClaim(
+                        puts,
+                        listing,
+                        tools.shortLived().negate(),
+                        Objects.requireNonNull(tools.random(), "claims need Tools.random"))
+                : null;
+        this.requests = puts.requests();
         this.bucket = bucket;
         this.settings = settings;
         this.tools = tools;
@@ -69,25 +84,37 @@ public final class S3Store implements ObjectStore {
     }
 
     /**
-     * Checks that the bucket exists, and that its conditional writes work. {@code init} calls this.
+     * Checks that the bucket exists, and that its conditional writes and listings work. {@code init} calls this.
      *
      * @param trial an object name for the test, which nobody else uses
-     * @return this store; fails with {@link StoreUnsuitable} if the bucket is missing or overwrites objects
+     * @return this store; fails with {@link StoreUnsuitable} if the bucket is missing, overwrites objects or lists them wrongly
      */
     public Mono<ObjectStore> tried(ObjectName trial) {
-        Mono<Void> conditions = settings.write().condition() == WriteOptions.Condition.SINGLE_WRITER
+        return tried(trial, "take another store, or set the repository's s3.conditional-writes or s3.single-writer");
+    }
+
+    /** @param advice the hint for a store without conditional writes */
+    public Mono<ObjectStore> tried(ObjectName trial, String advice) {
+        Mono<Void> conditions = settings.write().condition() != WriteOptions.Condition.IF_NONE_MATCH
                 ? Mono.empty()
                 : new ConditionTrial(this)
                         .run(trial)
                         .onErrorMap(
-                                StoreUnsuitable.class,
-                                e -> new StoreUnsuitable(
-                                        e.getMessage()
-                                                + "\nHINT: two servers could destroy each other's segments there; take"
-                                                + " another store, or, if one node and nobody else will ever write,"
-                                                + " spell it out with the repository's s3.single-writer: <node>",
-                                        e));
-        return requests.listing().requireBucket().then(conditions).thenReturn(this);
+                                error -> error instanceof StoreUnsuitable
+                                        && (error.getCause() == null || S3Failure.isNotImplemented(error)),
+                                error -> new StoreUnsuitable(
+                                        String.valueOf(error.getMessage()).replaceFirst("(?s)\nHINT: .*", "")
+                                                + "\nHINT: " + advice,
+                                        error));
+        SortedListing inShortPages =
+                new SortedListing(listing.pages().withPagesOf(ListingTrial.PAGE), listing.root(), listing.order());
+        Mono<Void> listings =
+                settings.endpoint() == null ? Mono.empty() : new ListingTrial(this, inShortPages).run(trial);
+        return requests.listing()
+                .requireBucket()
+                .then(conditions)
+                .then(listings)
+                .thenReturn(this);
     }
 
     @Override
@@ -102,8 +129,8 @@ public final class S3Store implements ObjectStore {
 
     private Mono<PutOutcome> put(Upload.Object object) {
         Mono<PutOutcome> upload = Upload.of(
-                new S3Upload(requests, bucket, object.name()), object, plan, tools.memory(), tools.partRetry());
-        return settings.write().condition() == WriteOptions.Condition.IF_NONE_MATCH
+                new S3Upload(puts, bucket, claim, object.name()), object, plan, tools.memory(), tools.partRetry());
+        return settings.write().condition() != WriteOptions.Condition.SINGLE_WRITER
                 ? upload
                 : stat(object.name()).map(there -> PutOutcome.PRESENT).switchIfEmpty(upload);
     }
@@ -142,55 +169,7 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public Flux<StoredObject> list(String prefix, String after) {
-        return Flux.defer(() -> {
-            ObjectName.requirePrefix(prefix);
-            return requests.listing()
-                    .first(prefix, after)
-                    .expand(page -> Boolean.TRUE.equals(page.isTruncated())
-                            ? LaterPages.page(() -> requests.listing().next(prefix, page.nextContinuationToken()))
-                            : Mono.empty())
-                    .concatMapIterable(page -> page.contents(), 1)
-                    .<StoredObject>handle(new Sorted(requests.root())::next)
-                    // Some stores do not know StartAfter and return these names, too.
-                    .skipWhile(found -> found.name().value().compareTo(after) <= 0);
-        });
-    }
-
-    /**
-     * Turns keys into object names, and checks that they are sorted, because callers rely on it. Each subscription needs a new
-     * object.
-     */
-    private static final class Sorted {
-        private final String root;
-        private String last = "";
-        private byte[] lastBytes = {};
-
-        Sorted(String root) {
-            this.root = root;
-        }
-
-        void next(software.amazon.awssdk.services.s3.model.S3Object object, SynchronousSink<StoredObject> sink) {
-            String key = object.key();
-            // Keys are sorted by their bytes in UTF-8. Java's strings have another order, and other programs may have
-            // stored keys with any characters here.
-            byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-            if (Arrays.compareUnsigned(bytes, lastBytes) <= 0) {
-                sink.error(new StoreUnsuitable(
-                        "ListObjectsV2: key " + key + " came after " + last
-                                + "\nHINT: this store does not sort its listings; it cannot be a repository",
-                        null));
-                return;
-            }
-            last = key;
-            lastBytes = bytes;
-            try {
-                sink.next(new StoredObject(
-                        ObjectName.of(key.substring(root.length())), object.size(), object.lastModified()));
-            } catch (InvalidName notOurs) {
-                // Not an object of Tidemark, but for example a folder that was made with a web console.
-                return;
-            }
-        }
+        return listing.list(prefix, after);
     }
 
     @Override

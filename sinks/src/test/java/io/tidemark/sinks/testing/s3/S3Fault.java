@@ -241,6 +241,21 @@ public final class S3Fault {
             });
         }
 
+        /**
+         * The server refuses requests that are signed for another region.
+         *
+         * @param more further elements of the error's XML
+         */
+        public S3Fault demandsRegion(String region, int status, String code, String more) {
+            return with(exchange -> {
+                exchange.readBody();
+                exchange.send(
+                        exchange.header("authorization").contains("/" + region + "/s3/")
+                                ? exchange.perform()
+                                : S3Answer.xml(status, "<Error><Code>" + code + "</Code>" + more + "</Error>"));
+            });
+        }
+
         /** The server executes the request, but answers "access denied" if there is no such key. */
         public S3Fault hidesAbsence() {
             return with(exchange -> {
