@@ -66,7 +66,14 @@ final class PgTdeServer implements EncryptedServer {
         cluster.server().stop();
         cluster.server()
                 .configure(Map.of(
-                        "pg_tde.wal_encrypt", "on", "pg_tde.enforce_encryption", "on", "default_table_access_method", "tde_heap", "archive_mode", "on"));
+                        "pg_tde.wal_encrypt",
+                        "on",
+                        "pg_tde.enforce_encryption",
+                        "on",
+                        "default_table_access_method",
+                        "tde_heap",
+                        "archive_mode",
+                        "on"));
     }
 
     private void setKey(String name) {
