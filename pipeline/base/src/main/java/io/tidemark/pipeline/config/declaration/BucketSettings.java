@@ -181,7 +181,8 @@ public final class BucketSettings {
             Disclosure.OPEN,
             "`optional` lets every node write to a store without conditional writes, such as Garage, which `init` refuses otherwise. Writers then"
                     + " claim a name before they write it, which takes six requests in place of one. A writer that stalls for more than a minute"
-                    + " can still replace another one's object. Every node needs this setting.", "required");
+                    + " can still replace another one's object. Every node needs this setting.",
+            "required");
 
     public static final Setting<String> SINGLE_WRITER = new Setting<>(
             "repository.*.s3.single-writer",
