@@ -51,7 +51,8 @@ record InstantRecovery(TestHost host, String unit, String data) {
         Site site = new Site(host);
         site.tidemark("filling --reconfigure");
         host.succeed("pkill -KILL -P $(pgrep -x tidemark-fs)");
-        assertThat(site.tidemark("filling --wait")).containsAnyOf("is an ordinary data directory", "backups can be taken");
+        assertThat(site.tidemark("filling --wait"))
+                .containsAnyOf("is an ordinary data directory", "backups can be taken");
         assertThat(host.sql(BALLAST)).isEqualTo(ballast);
         assertThat(host.succeed("findmnt -t fuse.tidemark || true")).isEmpty();
         site.tidemark("backup --checkpoint fast");
