@@ -40,9 +40,10 @@ public record KeyEnd(Use use, String provider, String key, Instant ends, How how
 
     /** Returns the dates of the repository keys. A key that cannot be asked for is left out: fetching it reports why. Blocks. */
     public static List<KeyEnd> ofRepository(ConfiguredKeys keys) {
+        Set<String> away = new HashSet<>();
         return keys.wanted().stream()
-                .flatMap(wanted -> of(
-                        Use.REPOSITORY_KEY, wanted.provider().name(), wanted::provider, wanted.key(), new HashSet<>()))
+                .flatMap(wanted ->
+                        of(Use.REPOSITORY_KEY, wanted.provider().name(), wanted::provider, wanted.key(), away))
                 .toList();
     }
 
