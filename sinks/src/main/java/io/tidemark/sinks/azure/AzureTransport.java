@@ -41,7 +41,7 @@ final class AzureTransport implements HttpClient {
         this.base = base(settings.address(), settings.account());
     }
 
-    /** Returns what stands before the container in a URL. */
+    /** Returns the part of a URL before the container. */
     static String base(String address, String account) {
         // Azure adds words to the account's name for the readable copy in the second region, and for a routing
         // preference.

@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
  * the name free, and the slower one would replace an object that the other has already reported as stored.
  *
  * <p>So a writer first puts a claim of its own, and then lists the claims on that name. Of two writers, at least one sees the other's claim and
- * steps back. A claim is deleted only after the write, so whoever lists later finds the object. This needs listings that show a new object at once.
+ * steps back. A claim is deleted only after the write, so a later writer finds the object. This needs listings that show a new object at once.
  *
  * <p>Source: docs/FORMAT.md, section 8.
  *
