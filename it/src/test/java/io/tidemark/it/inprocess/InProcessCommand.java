@@ -15,6 +15,7 @@ import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Stores;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.host.Installation;
 import java.io.ByteArrayOutputStream;
@@ -28,7 +29,7 @@ import java.util.Map;
 /** Runs commands of Tidemark in the test's process, so that a scenario with hundreds of them needs no further JVM. */
 public final class InProcessCommand {
     /** All commands share its threads. */
-    public static final Engine ENGINE = new Engine(Clock.systemUTC(), Map.of());
+    public static final Engine ENGINE = new Engine(Clock.systemUTC(), Map.of(), ProductBuild::line);
 
     private InProcessCommand() {}
 

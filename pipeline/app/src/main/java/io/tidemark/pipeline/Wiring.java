@@ -14,6 +14,7 @@ import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.s3.StsTransport;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ public final class Wiring {
         new LateFailures(LateFailures::log).install();
         Console console = streams.with(options.verbosity());
         return context(
-                new Engine(Clock.systemUTC(), System.getenv()),
+                new Engine(Clock.systemUTC(), System.getenv(), ProductBuild::line),
                 new CommandContext.Caller(
                         options, console, Path.of("").toAbsolutePath(), InstalledPlace::ofThisProcess),
                 contract);

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.config.HostFiles;
 import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -60,7 +61,7 @@ record ProgramUnderTest(Path directory, Map<String, String> environment) {
                 Console.Sink.OTHER,
                 invocation.options().verbosity());
         CommandContext context = Wiring.context(
-                new Engine(Clock.systemUTC(), environment),
+                new Engine(Clock.systemUTC(), environment, ProductBuild::line),
                 new CommandContext.Caller(
                         invocation.options(), console, workingDirectory, InstalledPlace::ofThisProcess),
                 Contract.of(args));

@@ -24,6 +24,7 @@ import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -260,7 +261,7 @@ final class RecordedCluster {
         Invocation invocation = Commands.parse(all);
         Console console = new Console(out, sink, out, sink, invocation.options().verbosity());
         CommandContext context = Wiring.context(
-                new Engine(clock, Map.of()),
+                new Engine(clock, Map.of(), ProductBuild::line),
                 new CommandContext.Caller(
                         invocation.options(), console, Path.of("").toAbsolutePath(), InstalledPlace::ofThisProcess),
                 Contract.of(all));

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.SuppressForbidden;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.UsageError;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ public final class TidemarkOptions {
         Path here = Path.of("").toAbsolutePath();
         EffectiveConfiguration read = ConfigurationReader.read(file.toString(), settings, environment, here);
         return new Site(
-                new Engine(Clock.systemUTC(), environment),
+                new Engine(Clock.systemUTC(), environment, ProductBuild::line),
                 new Site.Paths(file, here, this::findLauncher),
                 () -> read,
                 Occasion.COMMAND,

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.engine;
 
-import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProxySettings;
@@ -179,7 +178,7 @@ final class ConfiguredStores implements Stores {
     /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */
     private long partBytes() {
         long budget = MemoryBudget.bytesWithin(configuration.get().limits());
-        long all = occasion == Occasion.COMMAND ? BackupSettings.partBytes(budget) : MemoryBudget.partsOfWal(budget);
+        long all = occasion == Occasion.COMMAND ? MemoryBudget.partsOfCommand(budget) : MemoryBudget.partsOfWal(budget);
         return PartMemory.share(all, configuration.get().buckets().size());
     }
 

@@ -8,6 +8,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -27,6 +28,7 @@ public final class Engine {
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
     private final Map<String, String> environment;
+    private final Supplier<String> build;
     private final NetworkThreads network = new NetworkThreads();
     private @Nullable FileThreads files;
     private @Nullable Scheduler cpu;
@@ -34,9 +36,15 @@ public final class Engine {
     private @Nullable EventLoops loops;
     private @Nullable MemoryBudget memory;
 
-    public Engine(Clock clock, Map<String, String> environment) {
+    public Engine(Clock clock, Map<String, String> environment, Supplier<String> build) {
+        this.build = build;
         this.clock = clock;
         this.environment = Map.copyOf(environment);
+    }
+
+    /** Returns the line that names this build of the program, with its commit. Blocks. */
+    public String build() {
+        return build.get();
     }
 
     public Clock clock() {

@@ -64,6 +64,11 @@ public final class MemoryBudget {
         return Math.min(limits.memoryBytes(), BufferMemory.here());
     }
 
+    /** Returns the memory for the parts of a command's uploads, in all buckets together. A backup leaves this share free. */
+    public static long partsOfCommand(long budget) {
+        return budget / 16 * 3;
+    }
+
     /** Returns the memory for the parts of uploads of WAL, in all buckets together. They are on the heap, of which they take half of a budget. */
     public static long partsOfWal(long budget) {
         return Math.max(LEAST_PARTS_OF_WAL, budget / 2);

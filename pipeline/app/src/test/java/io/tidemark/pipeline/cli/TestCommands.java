@@ -13,6 +13,7 @@ import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.host.Installation;
 import java.io.ByteArrayOutputStream;
@@ -77,7 +78,8 @@ public final class TestCommands {
 
     /** Runs a command that is already parsed. */
     public ExitCode run(Invocation invocation) {
-        CommandContext context = context(new Engine(clock, Map.of()), invocation.options(), EventLog.silent());
+        CommandContext context =
+                context(new Engine(clock, Map.of(), ProductBuild::line), invocation.options(), EventLog.silent());
         try {
             return Await.sequential(() -> invocation.verb().run(context)).block(PATIENCE);
         } finally {

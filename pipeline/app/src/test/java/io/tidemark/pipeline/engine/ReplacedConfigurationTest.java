@@ -26,7 +26,9 @@ final class ReplacedConfigurationTest {
     void manyConfigurations_needOneTimerForTheirStores(@TempDir Path directory) throws IOException {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         Site daemon = new TestCommands(directory)
-                .site(new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5")), EventLog.silent());
+                .site(
+                        new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5"), () -> "tidemark of a test"),
+                        EventLog.silent());
         try (ScriptedHttp server = new ScriptedHttp(call -> ScriptedHttp.Reply.of(403, ""))) {
             Path file = Files.writeString(
                     directory.resolve("tidemark.yaml"),

@@ -136,7 +136,7 @@ final class SecretsStayInTheirFilesTest {
                 .get("a")
                 .place();
         Duration moment = Duration.ofMillis(1);
-        Engine engine = new Engine(Clock.systemUTC(), Map.of());
+        Engine engine = new Engine(Clock.systemUTC(), Map.of(), () -> "tidemark of a test");
         Buckets buckets = new Buckets(engine, new RetryPolicy(moment, moment, moment, moment), 1 << 20, () -> null);
         try {
             var unused = buckets.store((RepositoryPlace.Bucket) place, "prod")

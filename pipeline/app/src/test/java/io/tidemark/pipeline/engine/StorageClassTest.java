@@ -57,7 +57,9 @@ final class StorageClassTest {
                     directory.resolve("tidemark.yaml"),
                     "repository: { far: { " + place + ", endpoint: '" + server.endpoint() + "' } } }");
             Site site = new TestCommands(directory)
-                    .site(new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5")), EventLog.silent())
+                    .site(
+                            new Engine(Clock.systemUTC(), Map.of("KEY", "a2V5"), () -> "tidemark of a test"),
+                            EventLog.silent())
                     .with(
                             ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory),
                             Occasion.COMMAND,

@@ -13,7 +13,6 @@ import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.daemon.units.ServerService;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.filling.FillingClaims;
 import io.tidemark.pipeline.engine.operation.filling.FillingOperation;
 import io.tidemark.pipeline.engine.text.Printable;
@@ -207,7 +206,7 @@ public final class FillingCommand implements Verb {
         if (reconfigures) {
             FillingOperation.configure(
                     filling.status().directory(),
-                    RestoreOperation.options(
+                    RestoreCommandLine.options(
                             context.site().carriedConfiguration(),
                             context.cluster().name(),
                             null));

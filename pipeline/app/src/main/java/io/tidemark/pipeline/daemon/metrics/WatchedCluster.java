@@ -11,7 +11,7 @@ import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.WalOperations;
+import io.tidemark.pipeline.engine.operation.UnstoredCommits;
 import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +65,7 @@ public record WatchedCluster(
                         Mono.defer(() -> new KeyWatch(site, cluster).ask()),
                         sequential(() -> new SheetOperation(site, cluster).standing())
                                 .flatMap(Mono::justOrEmpty),
-                        seen -> new WalOperations(site, cluster).unstored(seen),
+                        seen -> new UnstoredCommits(site, cluster).oldest(seen),
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->
                                         new Place(site.archive(cluster, repository), directory(cluster, repository)))

@@ -31,13 +31,13 @@ import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.text.ProductBuild;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.filling.FillingDirectory;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
@@ -219,7 +219,7 @@ public final class BackupOperation {
             throw new UncheckedIOException(e);
         } finally {
             if (stores.stream().anyMatch(RoomForWal::wasFull)) {
-                stores.forEach(store -> store.removePacks(ExpireOperation.writer(site)));
+                stores.forEach(store -> store.removePacks(MarkWriter.of(site)));
             }
         }
     }
@@ -298,7 +298,7 @@ public final class BackupOperation {
                 configuration.limits().workers(),
                 configuration.compression().level(),
                 spill,
-                ProductBuild.line());
+                site.engine().build());
         int workers = configuration.limits().workers();
         if (settings.chunksInFlight() < workers) {
             site.events()

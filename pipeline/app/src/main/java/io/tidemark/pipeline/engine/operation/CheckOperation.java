@@ -7,7 +7,6 @@ import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.CheckRun;
 import io.tidemark.pipeline.check.ClusterState;
 import io.tidemark.pipeline.check.HealthProbe;
-import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.host.CertificatesProbe;
 import io.tidemark.pipeline.check.host.ConfigurationProbe;
 import io.tidemark.pipeline.check.host.DataDirectoryProbe;
@@ -57,6 +56,7 @@ import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.sinks.ObjectStore;
@@ -251,7 +251,7 @@ public final class CheckOperation {
                         local,
                         state.wal(),
                         repositories,
-                        new WalOperations(site, cluster)::unstored,
+                        new UnstoredCommits(site, cluster)::oldest,
                         Mono.delay(patience(), site.cpu()).cache(),
                         site.clock()));
         for (CheckedRepository repository : repositories) {
@@ -294,7 +294,7 @@ public final class CheckOperation {
                                                 .lastBackupBytes()
                                                 .map(bytes ->
                                                         new SpaceProbe.Need(bytes, "less than the last backup's")),
-                                        "archiving stops when the disk is full: " + Health.MAKE_ROOM)));
+                                        "archiving stops when the disk is full: " + Reserve.MAKE_ROOM)));
             }
         }
     }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Copy;
 import io.tidemark.pipeline.maintenance.copy.CopyReport;
@@ -31,7 +32,7 @@ public record CopyOperation(Site site, ClusterSettings cluster) {
 
     /** Returns the object that copies, for a caller that has opened the repositories itself. */
     public Copy copy() {
-        return new Copy(site.keysets(cluster), ExpireOperation.writer(site));
+        return new Copy(site.keysets(cluster), MarkWriter.of(site));
     }
 
     private Repository firstThatOpens(List<RepositorySettings> sources) {

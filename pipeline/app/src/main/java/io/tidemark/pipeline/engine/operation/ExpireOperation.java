@@ -10,7 +10,6 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
@@ -22,7 +21,6 @@ import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.Holds;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
-import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.BackupSpares;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
@@ -99,7 +97,7 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                         repository,
                         DataDirectorySystem.inUse(site, cluster),
                         policy(repository.name()),
-                        writer(site),
+                        MarkWriter.of(site),
                         mode)
                 .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
@@ -132,14 +130,16 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
 
     /** Keeps a backup for ever in a repository that is open. Empty if the repository does not have it. */
     public Optional<HoldReport> hold(Repository repository, BackupLabel label) {
-        return new Holds(writer(site)).hold(repository, label);
+        return new Holds(MarkWriter.of(site)).hold(repository, label);
     }
 
     /** Ends the hold of a backup, so that the policy decides about it again. */
     public void release(List<RepositorySettings> repositories, BackupLabel label, Consumer<HoldReport> reports) {
         each(
                 repositories,
-                repository -> new Holds(writer(site)).release(repository, label).ifPresent(reports));
+                repository -> new Holds(MarkWriter.of(site))
+                        .release(repository, label)
+                        .ifPresent(reports));
     }
 
     /**
@@ -166,7 +166,7 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                 }
             }
             if (!opened.isEmpty()) {
-                new Abandonment(writer(site)).record(opened, system, timeline, decision, done);
+                new Abandonment(MarkWriter.of(site)).record(opened, system, timeline, decision, done);
             }
         } finally {
             opened.forEach(Repository::close);
@@ -190,13 +190,5 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
         if (!failures.isEmpty()) {
             throw failures.get(0);
         }
-    }
-
-    /** Returns the writer of marks with the configured compression. */
-    public static MarkWriter writer(Site site) {
-        return new MarkWriter(
-                new Compress(site.configuration().compression().level(), site.cpu()),
-                "tidemark " + ProductVersion.text(),
-                site.clock());
     }
 }

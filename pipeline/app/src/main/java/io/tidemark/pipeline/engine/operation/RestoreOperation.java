@@ -12,7 +12,6 @@ import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.catalog.production.SystemLives;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
@@ -87,7 +86,7 @@ public final class RestoreOperation implements AutoCloseable {
         // is known.
         RestoreCommandLine command = new RestoreCommandLine(
                 site.launcher().toAbsolutePath(),
-                () -> options(
+                () -> RestoreCommandLine.options(
                         carried,
                         cluster.name(),
                         root == null || opened.isEmpty()
@@ -100,7 +99,7 @@ public final class RestoreOperation implements AutoCloseable {
                 site.files(),
                 command,
                 keySources(),
-                reading(site.configuration()),
+                RangeReading.of(site.configuration()),
                 site.events());
     }
 
@@ -242,18 +241,6 @@ public final class RestoreOperation implements AutoCloseable {
                 .find(statement, choice);
     }
 
-    /** @param root in hex, if one was accepted that is not in the configuration; otherwise null */
-    public static List<String> options(List<String> configuration, String cluster, @Nullable String root) {
-        List<String> options = new ArrayList<>(configuration);
-        if (root != null) {
-            options.add("--set");
-            options.add("cluster." + cluster + ".root=" + root);
-        }
-        options.add("--cluster");
-        options.add(cluster);
-        return options;
-    }
-
     /**
      * Relative paths of pg_tde's key providers start in the data directory of the original cluster, if that is on this host.
      */
@@ -267,18 +254,6 @@ public final class RestoreOperation implements AutoCloseable {
                 site.files(),
                 creation.providers(),
                 cluster.dataDirectory());
-    }
-
-    public static long memoryBytes(Configuration configuration) {
-        return Math.min(
-                configuration.limits().memoryBytes(), Runtime.getRuntime().maxMemory());
-    }
-
-    public static RangeReading reading(Configuration configuration) {
-        return RangeReading.within(
-                memoryBytes(configuration),
-                configuration.restore().rangeBytes(),
-                configuration.restore().parallel());
     }
 
     public ClusterSettings cluster() {

@@ -7,9 +7,9 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.repair.Repair;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.sinks.DiskSpace;
@@ -79,7 +79,7 @@ final class RoomForWal extends ForwardingStore {
                 buffer.release();
                 sink.error(new StoreFull(
                         "the backup does not fit into " + repository + ": the last " + WaitingWal.size(room)
-                                + " of its disk stay free for WAL\nHINT: " + Health.MAKE_ROOM,
+                                + " of its disk stay free for WAL\nHINT: " + Reserve.MAKE_ROOM,
                         null));
             }
         }));

@@ -6,9 +6,6 @@ import io.tidemark.pipeline.archive.ServerKeys;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.PushSettings;
-import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
-import io.tidemark.pipeline.check.health.Observation;
-import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
@@ -23,15 +20,12 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
-import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.stage.Compress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -102,23 +96,6 @@ public final class WalOperations {
                 site.files(),
                 site.random(),
                 events);
-    }
-
-    /** Looks for commits that no required repository has. Empty without an RPO, and unless the primary is on this host. Never fails. */
-    public Mono<Observation.Unstored> unstored(List<Observation.Repository> seen) {
-        Map<String, RecoveryWindow> windows = new HashMap<>();
-        seen.forEach(one -> one.window().ifPresent(window -> windows.put(one.name(), window)));
-        List<String> required = seen.stream()
-                .filter(Observation.Repository::isRequired)
-                .map(Observation.Repository::name)
-                .toList();
-        return Mono.justOrEmpty(cluster.check().rpo() == null ? null : cluster.dataDirectory())
-                .filter(directory -> !Files.notExists(directory.resolve(PgControl.PATH)))
-                .flatMap(directory -> fetcher(Origin.find(directory, directory), required)
-                        .oldestUnstored(windows, site.clock().instant()))
-                .map(age -> new Observation.Unstored(age, null))
-                .onErrorResume(failure -> Mono.just(new Observation.Unstored(Duration.ZERO, Finding.text(failure))))
-                .subscribeOn(site.files());
     }
 
     /**

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ServedCallsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    private final Engine engine = new Engine(Clock.systemUTC(), Map.of());
+    private final Engine engine = new Engine(Clock.systemUTC(), Map.of(), () -> "tidemark of a test");
     private final List<String> said = new ArrayList<>();
     private final CallerOutput output = new CallerOutput() {
         @Override

@@ -50,7 +50,7 @@ final class ServedWorkTest {
     private static final String SEGMENT = "00000001000000000000000F";
 
     private final LinkedBlockingQueue<String> events = new LinkedBlockingQueue<>();
-    private final Engine engine = new Engine(Clock.systemUTC(), Map.of());
+    private final Engine engine = new Engine(Clock.systemUTC(), Map.of(), () -> "tidemark of a test");
 
     private Path directory;
     private Path data;

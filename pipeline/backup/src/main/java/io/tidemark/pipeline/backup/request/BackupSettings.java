@@ -76,7 +76,7 @@ public record BackupSettings(
 
     /**
      * Returns settings that fit into a memory budget. In sixteenths of it, the packs get eight, the chunks three, sorting one, and the index of
-     * the earlier backup one. The other three are for {@linkplain #partBytes uploads}.
+     * the earlier backup one. The other three are for the parts of uploads.
      *
      * @param memoryBytes for all buffers together
      */
@@ -113,11 +113,6 @@ public record BackupSettings(
                 tool,
                 format,
                 Exclusions.of(paths));
-    }
-
-    /** Returns the share of a memory budget for the parts of uploads to buckets. */
-    public static long partBytes(long memoryBytes) {
-        return memoryBytes / 16 * 3;
     }
 
     /** Returns how large the index of the earlier backup's files may be on the heap. */

@@ -30,10 +30,6 @@ public final class Health {
     /** With less free space, the next push may fail: a few segments and their temporary files would not fit. */
     public static final long LEAST_FREE_BYTES = 128L << 20;
 
-    /** The hint for a repository with too little space. */
-    public static final String MAKE_ROOM =
-            "enlarge the disk, or make room with `tidemark expire` and a shorter window; the steps are in docs/operate/expiry.md";
-
     /** On a busy server, a few files wait for a moment. */
     private static final long MANY_FILES = 8;
 

@@ -24,6 +24,7 @@ import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -55,7 +56,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
             found.warn(
                     Concern.REPOSITORY_FULL,
                     repository + " has only " + WaitingWal.size(repository.freeBytes()) + " free",
-                    Health.MAKE_ROOM);
+                    Reserve.MAKE_ROOM);
         }
         Outlook outlook = repository.outlook();
         if (outlook == null) {

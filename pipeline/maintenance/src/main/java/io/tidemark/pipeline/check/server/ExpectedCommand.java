@@ -29,7 +29,7 @@ public record ExpectedCommand(
     }
 
     /** Returns the SQL that sets the command and makes it effective. */
-    String sql() {
+    public String sql() {
         return "ALTER SYSTEM SET archive_command = '" + text().replace("'", "''")
                 + "'; SELECT pg_catalog.pg_reload_conf();";
     }

@@ -16,6 +16,8 @@ import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
@@ -69,5 +71,13 @@ public record MarkWriter(Compress compress, String tool, Clock clock) {
                 ByteBuffer.wrap(content),
                 digest -> more.apply(Facts.of(kind, digest, clock.instant(), tool)),
                 compress);
+    }
+
+    /** Returns the writer of marks with the configured compression. */
+    public static MarkWriter of(Site site) {
+        return new MarkWriter(
+                new Compress(site.configuration().compression().level(), site.cpu()),
+                "tidemark " + ProductVersion.text(),
+                site.clock());
     }
 }

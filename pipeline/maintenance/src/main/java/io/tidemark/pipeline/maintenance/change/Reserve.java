@@ -24,6 +24,10 @@ import java.util.function.Supplier;
  * The reserve has several parts, because the archiver may take the space of one as soon as it is free.
  */
 public record Reserve(Repository repository) {
+    /** The hint for a repository with too little space. */
+    public static final String MAKE_ROOM =
+            "enlarge the disk, or make room with `tidemark expire` and a shorter window; the steps are in docs/operate/expiry.md";
+
     private static final int PARTS = 4;
     private static final int PART_BYTES = 256 << 10;
 

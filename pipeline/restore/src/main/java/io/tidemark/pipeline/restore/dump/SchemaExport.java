@@ -3,8 +3,8 @@ package io.tidemark.pipeline.restore.dump;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
+import static io.tidemark.pipeline.restore.scratch.SqlText.literal;
 import static io.tidemark.pipeline.restore.scratch.SqlText.quoted;
 
 import io.tidemark.pipeline.catalog.names.WantedName;

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
+import io.tidemark.pipeline.config.Configuration;
+
 /**
  * How many bytes are read from a repository at once.
  *
@@ -23,5 +25,18 @@ public record RangeReading(long rangeBytes, int parallel) {
         long range = Math.max(1, Math.min(rangeBytes, memoryBytes / 4));
         long fitting = Math.max(1, memoryBytes / 2 / (range + EXPANDED_BYTES));
         return new RangeReading(range, (int) Math.min(parallel, fitting));
+    }
+
+    /** Returns the memory that a restore may use. */
+    public static long memoryBytes(Configuration configuration) {
+        return Math.min(
+                configuration.limits().memoryBytes(), Runtime.getRuntime().maxMemory());
+    }
+
+    public static RangeReading of(Configuration configuration) {
+        return within(
+                memoryBytes(configuration),
+                configuration.restore().rangeBytes(),
+                configuration.restore().parallel());
     }
 }

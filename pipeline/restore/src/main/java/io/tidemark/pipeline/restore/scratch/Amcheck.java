@@ -4,8 +4,8 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
+import static io.tidemark.pipeline.restore.scratch.SqlText.literal;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.config.RehearsalRules;

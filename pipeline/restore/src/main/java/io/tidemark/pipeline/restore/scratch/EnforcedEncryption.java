@@ -76,8 +76,8 @@ public final class EnforcedEncryption {
                         Locale.ROOT,
                         "BEGIN IF (SELECT relowner FROM pg_catalog.pg_class WHERE oid OPERATOR(pg_catalog.=) %s::pg_catalog.regclass)"
                                 + " OPERATOR(pg_catalog.<>) %s::pg_catalog.regrole THEN\n%sEND IF; END",
-                        ScratchServer.literal(owner.group(1)),
-                        ScratchServer.literal(owner.group(2)),
+                        SqlText.literal(owner.group(1)),
+                        SqlText.literal(owner.group(2)),
                         line));
     }
 }

@@ -305,18 +305,14 @@ public final class ScratchServer {
         return requireNonNull(row.text(column));
     }
 
-    /** Returns a text as a constant of SQL. */
-    public static String literal(String text) {
-        return "'" + text.replace("'", "''") + "'";
-    }
-
     /**
      * Returns the clause with which COPY appends to a file in the scratch directory. The server's programs run in the data directory.
      * The path is relative, because the whole one may have characters that the database's encoding lacks.
      */
     String copyTo(Path file) {
         return " TO PROGRAM "
-                + literal("command -p cat >>" + ShellWord.of(place.data().relativize(file)));
+                + SqlText.literal(
+                        "command -p cat >>" + ShellWord.of(place.data().relativize(file)));
     }
 
     public ScratchPlace place() {

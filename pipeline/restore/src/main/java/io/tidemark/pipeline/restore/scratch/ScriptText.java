@@ -21,8 +21,8 @@ final class ScriptText {
 
     /** Returns statements that set the search path of production, after some other schemas. */
     static String pathBeginningWith(String first) {
-        String path = (first.isEmpty() ? "" : ScratchServer.literal(first + ", ") + " || ") + "current_setting('"
-                + KEPT_PATH + "')";
+        String path = (first.isEmpty() ? "" : SqlText.literal(first + ", ") + " || ") + "current_setting('" + KEPT_PATH
+                + "')";
         return SAFE_PATH + block("BEGIN PERFORM set_config('search_path', " + path + ", false); END");
     }
 
@@ -38,6 +38,6 @@ final class ScriptText {
 
     /** Returns an array of relations, which are given with their schemas and quoted for SQL. */
     static String relations(List<String> names) {
-        return names.stream().map(ScratchServer::literal).collect(Collectors.joining(", ", "ARRAY[", "]::regclass[]"));
+        return names.stream().map(SqlText::literal).collect(Collectors.joining(", ", "ARRAY[", "]::regclass[]"));
     }
 }

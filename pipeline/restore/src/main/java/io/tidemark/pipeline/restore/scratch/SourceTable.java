@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.scratch;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
+import static io.tidemark.pipeline.restore.scratch.SqlText.literal;
 import static io.tidemark.pipeline.restore.scratch.SqlText.quoted;
 
 import io.tidemark.pipeline.catalog.names.WantedName;

@@ -33,4 +33,9 @@ public final class SqlText {
         }
         return quote + text + quote;
     }
+
+    /** Returns a text as a constant of SQL. */
+    public static String literal(String text) {
+        return "'" + text.replace("'", "''") + "'";
+    }
 }

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.scratch;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
+import static io.tidemark.pipeline.restore.scratch.SqlText.literal;
 
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.PostgresConnection;

@@ -84,4 +84,20 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
     public boolean readsEarlierState() {
         return configuration.get().contains(AS_OF);
     }
+
+    /**
+     * Returns the options with which a later command finds the same configuration and cluster.
+     *
+     * @param root in hex, if one was accepted that is not in the configuration; otherwise null
+     */
+    public static List<String> options(List<String> configuration, String cluster, @Nullable String root) {
+        List<String> options = new ArrayList<>(configuration);
+        if (root != null) {
+            options.add("--set");
+            options.add("cluster." + cluster + ".root=" + root);
+        }
+        options.add("--cluster");
+        options.add(cluster);
+        return options;
+    }
 }

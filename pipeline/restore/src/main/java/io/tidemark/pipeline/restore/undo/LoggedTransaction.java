@@ -18,6 +18,7 @@ import io.tidemark.pipeline.restore.holes.WholeDatabaseNeeded;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.log.TransactionEnd;
@@ -248,7 +249,7 @@ public record LoggedTransaction(
         String query =
                 "SELECT DISTINCT c.oid::regclass::text FROM (" + relationsOf(files) + ") f JOIN pg_class c USING (oid)"
                         + " WHERE relkind = 'r' AND relpersistence <> 't' AND c.oid >= 16384 AND c.oid <> ALL (ARRAY["
-                        + but.stream().map(ScratchServer::literal).collect(Collectors.joining(", "))
+                        + but.stream().map(SqlText::literal).collect(Collectors.joining(", "))
                         + "]::regclass[]) ORDER BY 1";
         return server.in(database, session -> awaitList(session.rows(query).map(row -> value(row, 0))));
     }

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.RowSecurity;
 import io.tidemark.pipeline.restore.scratch.ScratchPlace;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import io.tidemark.pipeline.restore.scratch.TableReader;
 import io.tidemark.pipeline.restore.undo.LoggedTransaction.Pages;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
@@ -282,7 +283,7 @@ public final class Undo implements AutoCloseable {
         String relations = request.tables().isEmpty()
                 ? logged
                 : "SELECT oid, coalesce(first, 0) AS first, coalesce(last, 0) AS last FROM (SELECT DISTINCT unnest(ARRAY["
-                        + named.stream().map(ScratchServer::literal).collect(Collectors.joining(", "))
+                        + named.stream().map(SqlText::literal).collect(Collectors.joining(", "))
                         + ", 'pg_largeobject', 'pg_largeobject_metadata']::regclass[])::oid AS oid) named LEFT JOIN ("
                         + logged + ") logged USING (oid)";
         return UndoTable.read(session, relations).stream()

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.undo;
 
-import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
+import static io.tidemark.pipeline.restore.scratch.SqlText.literal;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.scratch.EnforcedEncryption;
 import io.tidemark.pipeline.restore.scratch.NotValidConstraints;
 import io.tidemark.pipeline.restore.scratch.RowSecurity;
-import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.BufferedOutputStream;
@@ -160,7 +160,7 @@ final class UndoScript implements AutoCloseable {
     private static String array(UndoTable table, Function<UndoTable.KeyColumn, String> part) {
         return table.key().stream()
                 .map(part)
-                .map(ScratchServer::literal)
+                .map(SqlText::literal)
                 .collect(Collectors.joining(", ", "ARRAY[", "]::text[]"));
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.restore.holes.RowsOutOfReach;
 import io.tidemark.pipeline.restore.scratch.ExtensionStorage;
 import io.tidemark.pipeline.restore.scratch.RowProof;
 import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +52,7 @@ final class UnseenChanges {
                 named.isEmpty()
                         ? WITH_OTHER_METHOD
                         : named.stream()
-                                .map(ScratchServer::literal)
+                                .map(SqlText::literal)
                                 .collect(Collectors.joining(
                                         ", ", WITH_OTHER_METHOD + " AND c.oid = ANY (ARRAY[", "]::regclass[])")));
     }

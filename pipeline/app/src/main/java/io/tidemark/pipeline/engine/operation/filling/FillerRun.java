@@ -7,11 +7,11 @@ import static java.util.Objects.requireNonNullElse;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.filling.FillingRecord;
 import io.tidemark.pipeline.filling.FillingTrouble;
+import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.instant.Filler;
 import io.tidemark.pipeline.restore.instant.FillerMeans;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -56,8 +56,8 @@ record FillerRun(Site site, FillingDirectory filling, Function<FillingRecord, Fi
                                 .map(RestoreSource::of)));
         Configuration configuration = configured.configuration();
         FillerMeans means = new FillerMeans(
-                RestoreOperation.reading(configuration),
-                RestoreOperation.memoryBytes(configuration),
+                RangeReading.of(configuration),
+                RangeReading.memoryBytes(configuration),
                 configured.cpu(),
                 site.files(),
                 site.clock(),

@@ -12,13 +12,13 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.filling.FillingDirectory;
 import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.expire.Claims;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
@@ -167,7 +167,7 @@ public record FillingClaims(
     }
 
     private Claims claims() {
-        return new Claims(ExpireOperation.writer(site));
+        return new Claims(MarkWriter.of(site));
     }
 
     private List<String> inAll(Consumer<Repository> step) {

@@ -20,7 +20,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.postgres.SessionMode;
-import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.KeyChange;
@@ -157,9 +157,7 @@ final class ServerNeeds {
 
     private PostgresConnection ask(PostgresConnection session) {
         standbys = await(session.query(String.format(
-                        Locale.ROOT,
-                        STANDBYS,
-                        ScratchServer.literal(cluster.receive().slot()))))
+                        Locale.ROOT, STANDBYS, SqlText.literal(cluster.receive().slot()))))
                 .rows();
         QueryResult.Row now = await(
                         session.query(

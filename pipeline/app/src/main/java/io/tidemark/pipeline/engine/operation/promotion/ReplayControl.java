@@ -12,7 +12,7 @@ import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ShortProgram;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
-import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ final class ReplayControl implements AutoCloseable {
         if (!value("SHOW " + DELAY).equals("0")) {
             String back = ServerConfiguration.read(directory.resolve("postgresql.auto.conf")).entries().stream()
                     .filter(entry -> entry.name().equals(DELAY))
-                    .map(entry -> "ALTER SYSTEM SET " + DELAY + " = " + ScratchServer.literal(entry.value()))
+                    .map(entry -> "ALTER SYSTEM SET " + DELAY + " = " + SqlText.literal(entry.value()))
                     .reduce("ALTER SYSTEM RESET " + DELAY, (earlier, later) -> later);
             change("ALTER SYSTEM SET " + DELAY + " = 0", back);
             progress.accept("the delay is lifted; if this command is killed, put it back: " + back + ";");

@@ -28,7 +28,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.WalOperations;
+import io.tidemark.pipeline.engine.operation.UnstoredCommits;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -150,7 +150,7 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
                 .orElse(null);
         Observation.Unstored unstored = wal == null
                 ? null
-                : awaitOptional(new WalOperations(site, cluster).unstored(seen)).orElse(null);
+                : awaitOptional(new UnstoredCommits(site, cluster).oldest(seen)).orElse(null);
         FillingStatus filling = wal == null ? null : FillingStatus.at(requireNonNull(cluster.dataDirectory()), now);
         return Health.of(new Observation(
                 Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal, filling), seen, unstored, List.of()));

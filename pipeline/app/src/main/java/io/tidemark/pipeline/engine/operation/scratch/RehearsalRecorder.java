@@ -8,9 +8,9 @@ import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +32,7 @@ record RehearsalRecorder(Site site, RestoreOperation restore, Audience audience)
             try (Repository repository = await(restore.opening(settings))) {
                 RehearsalName name =
                         RehearsalName.of(rehearsal.finished(), site.random().nextInt());
-                if (ExpireOperation.writer(site)
-                        .put(repository, name.objectName(), Rehearsal.KIND, rehearsal.content())) {
+                if (MarkWriter.of(site).put(repository, name.objectName(), Rehearsal.KIND, rehearsal.content())) {
                     recorded.add(settings.name());
                 }
                 prune(repository);

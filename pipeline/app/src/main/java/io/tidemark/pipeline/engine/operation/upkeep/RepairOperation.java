@@ -6,7 +6,6 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
@@ -34,7 +33,7 @@ public record RepairOperation(Site site, ClusterSettings cluster) {
 
     /** @param olderThan uploads that began later are kept */
     public Repaired run(RepositorySettings settings, Duration olderThan, RunMode mode) {
-        MarkWriter writer = ExpireOperation.writer(site);
+        MarkWriter writer = MarkWriter.of(site);
         PrincipalKeys principals = site.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
         try (Repository repository = await(site.open(cluster, settings))) {
             RepairReport report = Repair.run(repository, olderThan, writer, mode);

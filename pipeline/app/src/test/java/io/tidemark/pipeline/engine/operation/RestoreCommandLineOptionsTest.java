@@ -2,21 +2,22 @@ package io.tidemark.pipeline.engine.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class RestoreOperationTest {
+final class RestoreCommandLineOptionsTest {
     private static final List<String> CONFIGURATION = List.of("--config", "/etc/tidemark.yaml");
 
     @Test
     void configuration_isFollowedByTheCluster() {
-        assertThat(RestoreOperation.options(CONFIGURATION, "prod", null))
+        assertThat(RestoreCommandLine.options(CONFIGURATION, "prod", null))
                 .containsExactly("--config", "/etc/tidemark.yaml", "--cluster", "prod");
     }
 
     @Test
     void rootThatWasAccepted_isPinned() {
-        assertThat(RestoreOperation.options(CONFIGURATION, "prod", "00112233445566778899aabbccddeeff"))
+        assertThat(RestoreCommandLine.options(CONFIGURATION, "prod", "00112233445566778899aabbccddeeff"))
                 .containsExactly(
                         "--config",
                         "/etc/tidemark.yaml",
