@@ -226,12 +226,53 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
+        <artifactId>keys</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>keys</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>runtime</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
         <artifactId>archive</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>archive</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>search</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>maintenance</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>maintenance</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
@@ -262,20 +303,35 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
-        <artifactId>maintenance</artifactId>
+        <artifactId>check</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
-        <artifactId>maintenance</artifactId>
+        <artifactId>rescue</artifactId>
         <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>tools</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>setup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>daemon</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
@@ -888,9 +944,9 @@
                   </signaturesFiles>
                   <excludes>
                     <exclude>**/pipeline/Wiring*.class</exclude>
-                    <exclude>**/pipeline/control/Await*.class</exclude>
-                    <exclude>**/pipeline/engine/Engine*.class</exclude>
-                    <exclude>**/pipeline/engine/FileThreads*.class</exclude>
+                    <exclude>**/pipeline/base/control/Await*.class</exclude>
+                    <exclude>**/pipeline/runtime/Engine*.class</exclude>
+                    <exclude>**/pipeline/runtime/FileThreads*.class</exclude>
                     <exclude>**/pipeline/Main*.class</exclude>
                   </excludes>
                 </configuration>

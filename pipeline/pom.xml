@@ -16,11 +16,18 @@
     <module>base</module>
     <module>postgres</module>
     <module>repository</module>
+    <module>keys</module>
+    <module>runtime</module>
     <module>archive</module>
+    <module>search</module>
+    <module>maintenance</module>
     <module>backup</module>
     <module>restore</module>
-    <module>maintenance</module>
+    <module>check</module>
+    <module>rescue</module>
     <module>tools</module>
+    <module>setup</module>
+    <module>daemon</module>
     <module>app</module>
   </modules>
 

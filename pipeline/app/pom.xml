@@ -44,7 +44,23 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>search</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>maintenance</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
@@ -56,15 +72,23 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
-      <artifactId>maintenance</artifactId>
+      <artifactId>check</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>rescue</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tools</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
+      <groupId>io.tidemark</groupId>
+      <artifactId>setup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>daemon</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
@@ -83,15 +107,6 @@
       <artifactId>logback-classic</artifactId>
       <!-- A program that uses the Java API chooses its own logger. -->
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <!-- Only for the demo. The build copies them into the directory demo, which only the demo has on its class path. -->
     <dependency>
@@ -126,7 +141,22 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>archive</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>search</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>maintenance</artifactId>
       <type>test-jar</type>
     </dependency>
     <dependency>
@@ -141,7 +171,7 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
-      <artifactId>maintenance</artifactId>
+      <artifactId>daemon</artifactId>
       <type>test-jar</type>
     </dependency>
     <dependency>
@@ -309,7 +339,7 @@
               <executable>${tree}/deploy/build/commit</executable>
               <arguments>
                 <argument>${tree}</argument>
-                <argument>${project.build.outputDirectory}/io/tidemark/pipeline/engine/text/commit.txt</argument>
+                <argument>${project.build.outputDirectory}/io/tidemark/pipeline/version/commit.txt</argument>
               </arguments>
             </configuration>
           </execution>

@@ -34,6 +34,14 @@
       <artifactId>repository</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>runtime</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
@@ -45,6 +53,11 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>repository</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
       <type>test-jar</type>
     </dependency>
   </dependencies>

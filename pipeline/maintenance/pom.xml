@@ -8,15 +8,8 @@
     <version>1.3.0</version>
   </parent>
   <artifactId>maintenance</artifactId>
-  <name>Tidemark: checks, questions and upkeep of repositories</name>
-  <properties>
-    <unit.forks>2</unit.forks>
-  </properties>
+  <name>Tidemark: upkeep of repositories</name>
   <dependencies>
-    <dependency>
-      <groupId>io.tidemark</groupId>
-      <artifactId>kmip</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>crypto</artifactId>
@@ -39,11 +32,27 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>search</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
@@ -53,6 +62,11 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>repository</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
       <type>test-jar</type>
     </dependency>
     <dependency>

@@ -8,15 +8,11 @@
     <version>1.3.0</version>
   </parent>
   <artifactId>repository</artifactId>
-  <name>Tidemark: the objects and keys of a repository</name>
+  <name>Tidemark: the objects of a repository</name>
   <properties>
     <unit.forks>2</unit.forks>
   </properties>
   <dependencies>
-    <dependency>
-      <groupId>io.tidemark</groupId>
-      <artifactId>kmip</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>crypto</artifactId>
@@ -32,14 +28,6 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>postgres</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -35,6 +35,10 @@
       <artifactId>repository</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>keys</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
@@ -71,11 +75,6 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>postgres</artifactId>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>io.tidemark</groupId>
-      <artifactId>repository</artifactId>
       <type>test-jar</type>
     </dependency>
   </dependencies>

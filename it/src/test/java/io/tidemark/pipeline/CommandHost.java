@@ -2,6 +2,7 @@ package io.tidemark.pipeline;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.control.Await;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -9,7 +10,6 @@ import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.control.Await;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

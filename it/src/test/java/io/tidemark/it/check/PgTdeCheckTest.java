@@ -1,23 +1,23 @@
 package io.tidemark.it.check;
 
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.base.config.Advice;
 import io.tidemark.pipeline.check.CheckRun;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.server.ServerAccess;
 import io.tidemark.pipeline.check.server.TdeProbe;
-import io.tidemark.pipeline.config.Advice;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.postgres.ArchiverState;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
+import io.tidemark.pipeline.tools.scratch.PostgresServer;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.time.Clock;

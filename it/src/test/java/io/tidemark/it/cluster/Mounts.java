@@ -3,7 +3,7 @@ package io.tidemark.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.tidemark.pipeline.host.MountedDirectories;
+import io.tidemark.pipeline.base.host.MountedDirectories;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.extras.demo.Product;
-import io.tidemark.pipeline.extras.scratch.PostgresArchive;
-import io.tidemark.pipeline.extras.scratch.Programs;
-import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
-import io.tidemark.pipeline.host.Installation;
+import io.tidemark.pipeline.base.host.Installation;
+import io.tidemark.pipeline.tools.demo.Product;
+import io.tidemark.pipeline.tools.scratch.PostgresArchive;
+import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

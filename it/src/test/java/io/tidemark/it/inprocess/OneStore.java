@@ -1,8 +1,8 @@
 package io.tidemark.it.inprocess;
 
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Stores;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.runtime.Stores;
 import io.tidemark.sinks.ObjectStore;
 import reactor.core.publisher.Mono;
 

@@ -10,7 +10,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kubernetes.PodRunner.Pod;
-import io.tidemark.pipeline.extras.scratch.ChildServer;
+import io.tidemark.pipeline.tools.scratch.ChildServer;
 import io.tidemark.sinks.testing.cloud.LoopbackCertificate;
 import io.tidemark.sinks.testing.cloud.ScriptedGcs;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.extras.scratch.Account;
-import io.tidemark.pipeline.extras.scratch.ChildServer;
-import io.tidemark.pipeline.extras.scratch.Programs;
-import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.tools.scratch.Account;
+import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

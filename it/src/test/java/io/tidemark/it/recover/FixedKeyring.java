@@ -3,7 +3,7 @@ package io.tidemark.it.recover;
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.seal.SealingKey;
-import io.tidemark.pipeline.catalog.sealed.Keyring;
+import io.tidemark.pipeline.repository.catalog.sealed.Keyring;
 import reactor.core.publisher.Mono;
 
 /** A keyring with one keyset that never changes. */

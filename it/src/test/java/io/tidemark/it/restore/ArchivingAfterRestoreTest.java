@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.extras.demo.Product;
-import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.tools.demo.Product;
+import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.tools.scratch.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;

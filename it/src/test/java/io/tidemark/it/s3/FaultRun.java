@@ -6,7 +6,7 @@ import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.it.s3.commands.BucketCommands;
 import io.tidemark.it.s3.proxy.FaultPlan;
 import io.tidemark.pipeline.backup.FakeCluster;
-import io.tidemark.pipeline.wal.MadeSegment;
+import io.tidemark.pipeline.postgres.wal.MadeSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tidemark.it.s3;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,13 +10,13 @@ import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.Fault;
 import io.tidemark.it.s3.proxy.FaultPlan;
 import io.tidemark.pipeline.backup.FakeCluster;
-import io.tidemark.pipeline.catalog.SmallObject;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.repair.Repair;
 import io.tidemark.pipeline.maintenance.repair.RepairReport;
-import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.repository.catalog.SmallObject;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.stage.Compress;
 import io.tidemark.sinks.StoredObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;

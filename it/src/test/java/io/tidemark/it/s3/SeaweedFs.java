@@ -3,7 +3,7 @@ package io.tidemark.it.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.child.CondaProgram;
-import io.tidemark.pipeline.extras.scratch.ChildServer;
+import io.tidemark.pipeline.tools.scratch.ChildServer;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.tidemark.it.s3;
 
 import io.tidemark.it.child.BuiltProgram;
-import io.tidemark.pipeline.extras.scratch.ChildServer;
+import io.tidemark.pipeline.tools.scratch.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

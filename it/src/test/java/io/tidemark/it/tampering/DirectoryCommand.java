@@ -1,11 +1,11 @@
 package io.tidemark.it.tampering;
 
 import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Stores;
-import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositoryPlace;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.runtime.Stores;
+import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.nio.file.Path;

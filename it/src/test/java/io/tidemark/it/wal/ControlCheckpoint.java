@@ -1,7 +1,7 @@
 package io.tidemark.it.wal;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.wal.rmgr.XlogData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import java.util.stream.Stream;
 
 /** Returns the fields of the last checkpoint from pg_control and from its WAL record, in the same format. */

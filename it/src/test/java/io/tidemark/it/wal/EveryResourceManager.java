@@ -3,7 +3,7 @@ package io.tidemark.it.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.pipeline.wal.RmgrId;
+import io.tidemark.pipeline.postgres.wal.RmgrId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.tidemark.it.wal;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.wal.BlockReference;
-import io.tidemark.pipeline.wal.WalRecord;
-import io.tidemark.pipeline.wal.rmgr.RecordName;
+import io.tidemark.pipeline.postgres.wal.BlockReference;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.rmgr.RecordName;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

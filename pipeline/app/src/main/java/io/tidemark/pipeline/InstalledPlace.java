@@ -1,7 +1,7 @@
 package io.tidemark.pipeline;
 
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.Installation;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.Installation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.pipeline.base.failure.Detour;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.failure.Detour;
 import java.util.function.Consumer;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Hooks;

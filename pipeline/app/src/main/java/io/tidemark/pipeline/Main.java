@@ -1,5 +1,9 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.pipeline.base.control.Await;
+import io.tidemark.pipeline.base.failure.DeadlinePassed;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.cli.BugReport;
 import io.tidemark.pipeline.cli.ExitCodeReport;
 import io.tidemark.pipeline.cli.QuickAnswers;
@@ -13,12 +17,8 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.failure.DeadlinePassed;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.stage.ZstdLoading;
+import io.tidemark.pipeline.repository.stage.ZstdLoading;
+import io.tidemark.pipeline.runtime.Engine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

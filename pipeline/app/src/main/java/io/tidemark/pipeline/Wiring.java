@@ -1,5 +1,6 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.archive.HandParser;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -11,10 +12,9 @@ import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.text.LogSetup;
 import io.tidemark.pipeline.cli.text.Slf4jEvents;
 import io.tidemark.pipeline.cli.text.StderrEvents;
-import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.text.ProductBuild;
+import io.tidemark.pipeline.runtime.Engine;
+import io.tidemark.pipeline.runtime.Occasion;
+import io.tidemark.pipeline.version.ProductBuild;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.s3.StsTransport;
 import java.nio.file.Files;

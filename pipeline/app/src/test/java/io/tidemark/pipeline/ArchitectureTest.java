@@ -1,6 +1,7 @@
 package io.tidemark.pipeline;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
@@ -21,10 +22,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.failure.Detour;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.failure.Detour;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.sinks.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,27 +53,37 @@ final class ArchitectureTest {
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.tidemark");
 
-    private static final String[] VERBS = {"archive", "backup", "restore", "receive"};
+    /** The arrows between the modules of the pipeline. A module may also use all that lie further down its arrows. */
+    private static final Map<String, List<String>> ARROWS = Map.ofEntries(
+            Map.entry("daemon", List.of("check", "rescue", "backup")),
+            Map.entry("setup", List.of("check", "restore")),
+            Map.entry("rescue", List.of("restore")),
+            Map.entry("check", List.of("maintenance")),
+            Map.entry("backup", List.of("maintenance")),
+            Map.entry("restore", List.of("maintenance")),
+            Map.entry("maintenance", List.of("archive", "search")),
+            Map.entry("archive", List.of("runtime")),
+            Map.entry("search", List.of("runtime")),
+            Map.entry("runtime", List.of("keys")),
+            Map.entry("tools", List.of("keys")),
+            Map.entry("keys", List.of("repository")),
+            Map.entry("repository", List.of("postgres")),
+            Map.entry("postgres", List.of("base")),
+            Map.entry("base", List.of()));
 
-    /** Left may use right. Packages that share a cell may use each other only as the test of cycles allows. */
+    /** The packages inside a module. Each may use those to its right, and none to its left. */
     private static final String[][] LAYERS = {
-        {"cli"},
-        {"api"},
-        {"extras"},
-        {"daemon"},
-        {"engine"},
-        {"check", "inspect", "maintenance"},
-        VERBS,
-        {"tde", "filling"},
-        {"json"},
-        {"catalog", "keys", "stage"},
-        {"postgres", "wal", "config", "event"},
-        {"control", "hint"},
-        {"failure", "host"},
+        {"cli", "api", "workflow", "version"},
+        {"repository.filling", "repository.json", "repository.catalog", "repository.stage"},
+        {"base.config", "base.control", "base.failure"},
+        {"base.event", "base.hint", "base.host"},
     };
 
     private static final String[] PURE = {
-        "io.tidemark.crypto..", "io.tidemark.pipeline.wal..", "io.tidemark.kmip.ttlv..", "io.tidemark.kmip.message..",
+        "io.tidemark.crypto..",
+        "io.tidemark.pipeline.postgres.wal..",
+        "io.tidemark.kmip.ttlv..",
+        "io.tidemark.kmip.message..",
     };
 
     @Test
@@ -98,38 +110,62 @@ final class ArchitectureTest {
     }
 
     @Test
-    void layers_ofThePipeline_useOnlyWhatLiesToTheirRight() {
-        for (int layer = 0; layer < LAYERS.length; layer++) {
-            for (String name : LAYERS[layer]) {
-                for (int above = 0; above < layer; above++) {
-                    for (String upper : LAYERS[above]) {
-                        forbid(name, upper, "the left may use the right, never the other way");
-                    }
-                }
-                forbid(name, "", "only Main and Wiring know everything");
-            }
+    void modules_ofThePipeline_useOnlyWhatLiesDownTheirArrows() {
+        for (String module : ARROWS.keySet()) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(tree(module))
+                    .should()
+                    .dependOnClassesThat(resideInAPackage("io.tidemark.pipeline..")
+                            .and(resideOutsideOfPackages(
+                                    downFrom(module).map(ArchitectureTest::tree).toArray(String[]::new))))
+                    .check(ALL);
         }
-        for (String reader : new String[] {"check", "inspect", "maintenance"}) {
-            forbid(reader, "restore", "catalog.recovery says what can be restored");
-        }
-        for (String verb : VERBS) {
-            for (String other : VERBS) {
-                if (!verb.equals(other)) {
-                    forbid(verb, other, "the verbs do not use each other");
-                }
+    }
+
+    private static Stream<String> downFrom(String module) {
+        return Stream.concat(Stream.of(module), ARROWS.get(module).stream().flatMap(ArchitectureTest::downFrom));
+    }
+
+    private static String tree(String name) {
+        return "io.tidemark.pipeline." + name + "..";
+    }
+
+    @Test
+    void everyModule_hasTheNameOfItsTopPackage() throws IOException {
+        try (Stream<Path> listed = Files.list(Path.of(System.getProperty("tidemark.root"), "pipeline"))) {
+            List<Path> modules = listed.filter(one -> Files.exists(one.resolve("pom.xml")) && !one.endsWith("app"))
+                    .toList();
+
+            assertThat(modules).map(one -> one.getFileName().toString()).hasSameElementsAs(ARROWS.keySet());
+            for (Path module : modules) {
+                assertThat(module.resolve("src/main/java/io/tidemark/pipeline")
+                                .toFile()
+                                .list())
+                        .containsExactly(module.getFileName().toString());
             }
         }
     }
 
-    private static void forbid(String user, String used, String reason) {
-        String target = used.isEmpty() ? "io.tidemark.pipeline" : "io.tidemark.pipeline." + used + "..";
+    @Test
+    void layers_insideAModule_useOnlyWhatLiesToTheirRight() {
+        for (String[] layers : LAYERS) {
+            for (int lower = 0; lower < layers.length; lower++) {
+                for (int upper = 0; upper < lower; upper++) {
+                    forbid(layers[lower], tree(layers[upper]));
+                }
+                forbid(layers[lower], "io.tidemark.pipeline");
+            }
+        }
+    }
+
+    private static void forbid(String user, String used) {
         noClasses()
                 .that()
-                .resideInAPackage("io.tidemark.pipeline." + user + "..")
+                .resideInAPackage(tree(user))
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage(target)
-                .because(reason)
+                .resideInAPackage(used)
                 .check(ALL);
     }
 
@@ -344,10 +380,10 @@ final class ArchitectureTest {
                 .resideInAnyPackage(
                         "io.tidemark.crypto..",
                         "io.tidemark.sinks.local..",
-                        "io.tidemark.pipeline.stage..",
+                        "io.tidemark.pipeline.repository.stage..",
                         "io.tidemark.pipeline.archive..",
-                        "io.tidemark.pipeline.wal..",
-                        "io.tidemark.pipeline.config..")
+                        "io.tidemark.pipeline.postgres.wal..",
+                        "io.tidemark.pipeline.base.config..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.slf4j..", "ch.qos.logback..", "picocli..", "software.amazon..")
@@ -395,7 +431,7 @@ final class ArchitectureTest {
     void everySetting_isReadByWhatItIsAbout() {
         Set<String> unread = new TreeSet<>();
         for (JavaClass type : ALL) {
-            boolean settings = type.getPackageName().equals("io.tidemark.pipeline.config")
+            boolean settings = type.getPackageName().equals("io.tidemark.pipeline.base.config")
                     && type.isRecord()
                     && type.getModifiers().contains(JavaModifier.PUBLIC)
                     && !type.getName().contains(".SettingType$")
@@ -433,17 +469,17 @@ final class ArchitectureTest {
                 "io.tidemark.crypto.seal",
                 "io.tidemark.crypto.keyset",
                 "io.tidemark.pipeline.cli.command",
-                "io.tidemark.pipeline.config",
-                "io.tidemark.pipeline.failure",
+                "io.tidemark.pipeline.base.config",
+                "io.tidemark.pipeline.base.failure",
                 "io.tidemark.pipeline.postgres",
-                "io.tidemark.pipeline.wal",
-                "io.tidemark.pipeline.stage",
-                "io.tidemark.pipeline.catalog.layout",
-                "io.tidemark.pipeline.catalog.sealed",
-                "io.tidemark.pipeline.catalog.manifest",
+                "io.tidemark.pipeline.postgres.wal",
+                "io.tidemark.pipeline.repository.stage",
+                "io.tidemark.pipeline.repository.catalog.layout",
+                "io.tidemark.pipeline.repository.catalog.sealed",
+                "io.tidemark.pipeline.repository.catalog.manifest",
                 "io.tidemark.pipeline.restore.request",
                 "io.tidemark.pipeline.keys",
-                "io.tidemark.pipeline.tde");
+                "io.tidemark.pipeline.keys.tde");
         Map<String, Integer> shown = new TreeMap<>();
         for (JavaClass type : ALL) {
             if (type.getModifiers().contains(JavaModifier.PUBLIC)

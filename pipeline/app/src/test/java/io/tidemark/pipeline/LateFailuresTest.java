@@ -3,7 +3,7 @@ package io.tidemark.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.backup.pack.EarlierLost;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.request.SourceLost;
 import io.tidemark.sinks.StoreUnavailable;
 import java.util.ArrayList;

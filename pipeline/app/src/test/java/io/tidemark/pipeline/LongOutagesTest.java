@@ -12,7 +12,7 @@ import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
 import io.tidemark.pipeline.api.Tidemark;
 import io.tidemark.pipeline.api.TidemarkOptions;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import io.tidemark.pipeline.keys.vault.ScriptedVault;
 import io.tidemark.pipeline.postgres.ConnectionSettings;

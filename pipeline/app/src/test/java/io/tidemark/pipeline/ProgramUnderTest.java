@@ -2,6 +2,8 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.base.config.HostFiles;
+import io.tidemark.pipeline.base.control.Await;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -9,10 +11,8 @@ import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.config.HostFiles;
-import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.text.ProductBuild;
+import io.tidemark.pipeline.runtime.Engine;
+import io.tidemark.pipeline.version.ProductBuild;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -2,7 +2,7 @@ package io.tidemark.pipeline;
 
 import static io.tidemark.pipeline.RecordedCluster.file;
 import static io.tidemark.pipeline.RecordedCluster.write;
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 

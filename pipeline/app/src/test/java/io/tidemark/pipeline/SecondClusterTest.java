@@ -2,11 +2,11 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.Severity;
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.Severity;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.runtime.Occasion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

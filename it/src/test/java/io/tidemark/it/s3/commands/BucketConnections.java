@@ -1,7 +1,7 @@
 package io.tidemark.it.s3.commands;
 
 import io.tidemark.it.s3.Identity;
-import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.decorator.RetryListener;
 import io.tidemark.sinks.decorator.RetryPolicy;

@@ -1,10 +1,10 @@
 package io.tidemark.it.s3.commands;
 
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Stores;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositoryPlace;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.runtime.Stores;
 import io.tidemark.sinks.ObjectStore;
 import java.util.UUID;
 import reactor.core.publisher.Mono;

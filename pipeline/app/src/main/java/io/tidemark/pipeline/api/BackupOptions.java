@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.api;
 
+import io.tidemark.pipeline.backup.BackupOperation;
 import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.request.BackupParts;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.config.BackupDefaults;
-import io.tidemark.pipeline.engine.operation.BackupOperation;
+import io.tidemark.pipeline.base.config.BackupDefaults;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 
 /** What a backup should be like. The configuration decides the rest. Each method returns a changed copy. */
 public final class BackupOptions {

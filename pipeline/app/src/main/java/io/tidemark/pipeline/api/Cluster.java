@@ -1,35 +1,35 @@
 package io.tidemark.pipeline.api;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
+import io.tidemark.pipeline.archive.WalOperations;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.segments.ChosenBranch;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.BackupOperation;
-import io.tidemark.pipeline.engine.operation.ExpireOperation;
-import io.tidemark.pipeline.engine.operation.OpenedRepositories;
-import io.tidemark.pipeline.engine.operation.WalOperations;
-import io.tidemark.pipeline.engine.operation.report.InfoOperation;
-import io.tidemark.pipeline.engine.operation.restore.GuardedRestore;
-import io.tidemark.pipeline.engine.operation.upkeep.ExpiryVerdict;
-import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
-import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.ClusterHints;
-import io.tidemark.pipeline.host.TemporaryDirectory;
+import io.tidemark.pipeline.backup.BackupOperation;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.base.host.TemporaryDirectory;
+import io.tidemark.pipeline.check.InfoOperation;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.expire.ExpireOperation;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
-import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.maintenance.expire.ExpiryVerdict;
+import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
+import io.tidemark.pipeline.restore.GuardedRestore;
+import io.tidemark.pipeline.restore.run.Restore;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
 import io.tidemark.pipeline.restore.start.StartCommand;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.OpenedRepositories;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -180,7 +180,7 @@ public final class Cluster {
                     .run(
                             repositories(),
                             VerifyOperation.Options.allSince(null),
-                            io.tidemark.pipeline.event.Progress.silent());
+                            io.tidemark.pipeline.base.event.Progress.silent());
             all.stream()
                     .filter(one -> one.failure() == null)
                     .map(VerifiedRepository::of)

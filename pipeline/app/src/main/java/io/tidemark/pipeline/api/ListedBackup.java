@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

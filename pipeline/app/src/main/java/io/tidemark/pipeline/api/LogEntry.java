@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.base.event.Event;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

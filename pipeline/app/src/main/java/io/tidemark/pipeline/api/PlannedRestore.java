@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Note;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.engine.operation.restore.Objection;
-import io.tidemark.pipeline.engine.operation.restore.RestoreCaller;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.restore.Objection;
+import io.tidemark.pipeline.restore.RestoreCaller;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Turns the counts of an operation into events. It leaves events out while the subscriber asks for none, so that they do not pile up. */
-final class ProgressEvents implements io.tidemark.pipeline.event.Progress {
+final class ProgressEvents implements io.tidemark.pipeline.base.event.Progress {
     private static final long LEAST_STEP_BYTES = 1 << 20;
     private static final int MOST_STEPS = 1000;
 

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.config.RepositoryPlace.BucketIdentity;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.Configuration;
+import io.tidemark.pipeline.base.config.RepositoryPlace;
+import io.tidemark.pipeline.base.config.RepositoryPlace.BucketIdentity;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.s3.StsTransport;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.api;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 
-import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.base.control.Await;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.check.InfoOperation;
 import io.tidemark.pipeline.check.probe.Verdict;
-import io.tidemark.pipeline.engine.operation.report.InfoOperation;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

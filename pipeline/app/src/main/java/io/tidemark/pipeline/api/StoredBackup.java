@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.api;
 
+import io.tidemark.pipeline.backup.BackupOperation;
 import io.tidemark.pipeline.backup.request.BackupResult;
-import io.tidemark.pipeline.engine.operation.BackupOperation;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.api;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 
-import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.base.control.Await;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.runtime.Occasion;
+import io.tidemark.pipeline.runtime.Site;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

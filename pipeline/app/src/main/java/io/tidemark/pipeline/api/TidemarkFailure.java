@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.api;
 
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.engine.operation.report.FailureKinds;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.runtime.report.FailureKinds;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

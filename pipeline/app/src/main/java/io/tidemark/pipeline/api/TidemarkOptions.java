@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.SuppressForbidden;
-import io.tidemark.pipeline.engine.text.ProductBuild;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.runtime.Engine;
+import io.tidemark.pipeline.runtime.Occasion;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.SuppressForbidden;
+import io.tidemark.pipeline.version.ProductBuild;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.api;
 
-import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
+import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
 import io.tidemark.pipeline.maintenance.verify.VerifyReport;
 import java.util.List;
 

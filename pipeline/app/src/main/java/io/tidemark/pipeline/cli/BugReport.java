@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli;
 
 import io.tidemark.pipeline.cli.command.CommandWords;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.engine.text.ProductBuild;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.version.ProductBuild;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.archive.ArchiveGetCommand;
 import io.tidemark.pipeline.cli.archive.ArchivePushCommand;
 import io.tidemark.pipeline.cli.archive.HandParser;
@@ -16,7 +17,6 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
 import io.tidemark.pipeline.cli.daemon.NotifyCommand;
 import io.tidemark.pipeline.cli.daemon.ScheduledBackupCommand;
-import io.tidemark.pipeline.cli.extras.DemoCommand;
 import io.tidemark.pipeline.cli.info.InfoCommand;
 import io.tidemark.pipeline.cli.info.TimelineCommand;
 import io.tidemark.pipeline.cli.keys.KeysCommand;
@@ -37,8 +37,8 @@ import io.tidemark.pipeline.cli.restore.RehearseCommand;
 import io.tidemark.pipeline.cli.restore.RestoreCommand;
 import io.tidemark.pipeline.cli.setup.SetupCommand;
 import io.tidemark.pipeline.cli.tde.TdeCommand;
+import io.tidemark.pipeline.cli.tools.DemoCommand;
 import io.tidemark.pipeline.cli.wal.WalCommand;
-import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli;
 
+import io.tidemark.pipeline.base.config.ProductVersion;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.config.ProductVersion;
-import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

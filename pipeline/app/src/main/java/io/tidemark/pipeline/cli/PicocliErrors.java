@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli;
 
-import io.tidemark.pipeline.config.NearestWord;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.NearestWord;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli;
 
 import io.tidemark.pipeline.cli.console.Console;
-import io.tidemark.pipeline.engine.text.OwnResource;
+import io.tidemark.pipeline.version.OwnResource;
 import java.io.IOException;
 
 /**

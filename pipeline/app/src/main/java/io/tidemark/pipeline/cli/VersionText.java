@@ -3,7 +3,7 @@ package io.tidemark.pipeline.cli;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.text.ProductBuild;
+import io.tidemark.pipeline.version.ProductBuild;
 
 final class VersionText implements Verb {
 

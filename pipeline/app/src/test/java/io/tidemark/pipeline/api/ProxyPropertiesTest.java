@@ -3,9 +3,9 @@ package io.tidemark.pipeline.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.Configuration;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.s3.StsTransport;
 import java.nio.file.Path;

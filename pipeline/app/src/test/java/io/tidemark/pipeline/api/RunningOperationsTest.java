@@ -2,7 +2,7 @@ package io.tidemark.pipeline.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;

@@ -2,11 +2,11 @@ package io.tidemark.pipeline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.hint.ClusterHints;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.hint.ShownCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

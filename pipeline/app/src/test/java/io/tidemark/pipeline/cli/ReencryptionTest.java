@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.pipeline.catalog.testing.Harm;
 import io.tidemark.pipeline.cli.TestCommands.Ended;
-import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.repository.catalog.testing.Harm;
+import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

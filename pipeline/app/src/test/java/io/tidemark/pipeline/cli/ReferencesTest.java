@@ -3,8 +3,8 @@ package io.tidemark.pipeline.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.Severity;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

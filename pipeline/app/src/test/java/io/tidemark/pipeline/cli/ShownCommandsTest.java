@@ -2,9 +2,9 @@ package io.tidemark.pipeline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.config.Concern;
-import io.tidemark.pipeline.hint.ClusterHints;
-import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.cli;
 
+import io.tidemark.pipeline.base.control.Await;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.host.Installation;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
@@ -9,13 +12,10 @@ import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.text.ProductBuild;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.host.Installation;
+import io.tidemark.pipeline.runtime.Engine;
+import io.tidemark.pipeline.runtime.Occasion;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.version.ProductBuild;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

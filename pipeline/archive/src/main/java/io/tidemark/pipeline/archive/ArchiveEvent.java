@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.Severity;
-import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.Severity;
+import io.tidemark.pipeline.base.failure.SystemWords;
 
 /** What archive-push and archive-get report. */
 final class ArchiveEvent {

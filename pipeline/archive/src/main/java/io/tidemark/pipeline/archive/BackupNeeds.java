@@ -4,14 +4,14 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestReader;
-import io.tidemark.pipeline.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestReader;
 import io.tidemark.sinks.ObjectName;
 import reactor.core.publisher.Mono;
 
@@ -67,7 +67,7 @@ final class BackupNeeds {
     private boolean isPassedOver(Throwable error) {
         return unreadable == Unreadable.PASSED_OVER
                 && (error instanceof NotInThisVersion
-                        || io.tidemark.pipeline.catalog.sealed.Unreadable.isDamaged(error));
+                        || io.tidemark.pipeline.repository.catalog.sealed.Unreadable.isDamaged(error));
     }
 
     /**

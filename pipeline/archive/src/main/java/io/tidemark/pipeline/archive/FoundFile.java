@@ -2,11 +2,11 @@ package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.catalog.segments.Beginning;
-import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.segments.Beginning;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.sinks.ObjectName;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.pipeline.stage.HeldFile;
+import io.tidemark.pipeline.repository.stage.HeldFile;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.keys.TimeMarks;
-import io.tidemark.pipeline.stage.ContentDigest;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.repository.stage.ContentDigest;
 import java.nio.charset.StandardCharsets;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;

@@ -1,20 +1,20 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.timeline.TimelinePath;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.keys.tde.replay.KeyChange;
 import io.tidemark.pipeline.postgres.PgControl;
-import io.tidemark.pipeline.stage.Buffers;
-import io.tidemark.pipeline.tde.replay.KeyChange;
-import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.pipeline.wal.WalReader;
-import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.postgres.wal.WalReader;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -34,13 +34,13 @@ final class LocalLog {
 
     private final Origin origin;
     private final WalSegmentSize size;
-    private final OwnWal own;
+    private final PgWalReader own;
     private final TimelinePath path;
 
     LocalLog(Origin origin, ServerKeys server, Scheduler files) {
         this.origin = origin;
         this.size = origin.segmentSize();
-        this.own = new OwnWal(origin, server, PATIENCE, files);
+        this.own = new PgWalReader(origin, server, PATIENCE, files);
         LocalHistories histories = LocalHistories.in(origin.directory());
         TimelineId checkpointed = control().timeline();
         // After a promotion, pg_control names the old timeline until the first checkpoint has ended.

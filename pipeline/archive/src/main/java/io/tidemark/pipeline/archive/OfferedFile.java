@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.stage.FileSource;
-import io.tidemark.pipeline.stage.FileStamp;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.stage.FileSource;
+import io.tidemark.pipeline.repository.stage.FileStamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;

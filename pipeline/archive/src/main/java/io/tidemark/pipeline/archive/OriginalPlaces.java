@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.pipeline.catalog.manifest.LinkTarget;
-import io.tidemark.pipeline.failure.Detour;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.Detour;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.PgControl;
-import io.tidemark.pipeline.wal.CreatedTablespaces;
+import io.tidemark.pipeline.postgres.wal.CreatedTablespaces;
+import io.tidemark.pipeline.repository.catalog.manifest.LinkTarget;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

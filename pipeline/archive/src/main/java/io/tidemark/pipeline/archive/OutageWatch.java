@@ -1,11 +1,12 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeoutException;

@@ -2,11 +2,11 @@ package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.keyset.NameDigest;
-import io.tidemark.pipeline.catalog.layout.CaptureName;
-import io.tidemark.pipeline.catalog.layout.Node;
-import io.tidemark.pipeline.catalog.sealed.SealedBody;
-import io.tidemark.pipeline.stage.Buffers;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.layout.CaptureName;
+import io.tidemark.pipeline.repository.catalog.layout.Node;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;

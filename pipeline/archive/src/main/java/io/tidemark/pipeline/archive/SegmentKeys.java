@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.segments.WalState;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.tde.OpenedFiles;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.keys.tde.OpenedFiles;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.repository.catalog.segments.WalState;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -13,16 +13,16 @@ import io.tidemark.pipeline.archive.standby.StandbyOptions.Caller;
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
 import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.archive.standby.StandbyState.Request;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.postgres.PromotionFiles.Stage;
 import io.tidemark.pipeline.postgres.PromotionFiles.Wait;
-import io.tidemark.pipeline.stage.DurableFile.Admission;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -9,7 +9,8 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
-import io.tidemark.pipeline.stage.DurableFile.Admission;
+import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
+import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class StandbyRound {
     private final OutageWatch watch;
     private final Duration keyLimit;
     private final Function<FoundFile, Mono<Void>> target;
-    private final OwnWal own;
+    private final PgWalReader own;
     private final UnfinishedSegment unfinished;
     private final AtomicLong buffers = new AtomicLong();
 
@@ -45,7 +46,7 @@ final class StandbyRound {
                 found.with(() -> found.plaintext().get().doOnNext(any -> buffers.incrementAndGet())),
                 request,
                 admission);
-        this.own = new OwnWal(questions, keyLimit);
+        this.own = new PgWalReader(questions, keyLimit);
         this.unfinished = new UnfinishedSegment(questions, own);
     }
 
@@ -121,7 +122,7 @@ final class StandbyRound {
         Optional<Lsn> read = awaitOptional(own.end(segment).onErrorComplete(Exception.class));
         Lsn least = Collections.max(List.of(told, read.orElse(told)));
         boolean isExact = read.isPresent() || state.received().isValid();
-        return new Bounds(least, isExact ? least : segment.start(size).plus(OwnWal.lengthWithoutZeros(file)));
+        return new Bounds(least, isExact ? least : segment.start(size).plus(PgWalReader.lengthWithoutZeros(file)));
     }
 
     record Bounds(Lsn least, Lsn most) {}

@@ -4,13 +4,14 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.segments.Beginning;
-import io.tidemark.pipeline.catalog.segments.StreamedSegments;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.stage.WrittenEnd;
-import io.tidemark.pipeline.wal.WalFileName;
-import io.tidemark.pipeline.wal.WalPageHeader;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalPageHeader;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.segments.Beginning;
+import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.repository.stage.WrittenEnd;
+import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import io.tidemark.sinks.ObjectMissing;
 import java.util.Comparator;
 import java.util.Optional;
@@ -29,12 +30,12 @@ import reactor.core.publisher.Mono;
 final class UnfinishedSegment {
     private final Origin origin;
     private final ArchiveQuestions questions;
-    private final OwnWal ownWal;
+    private final PgWalReader ownWal;
     private final Queue<Offer> offers = new ConcurrentLinkedQueue<>();
 
     private record Offer(ConfiguredRepository repository, Beginning beginning) {}
 
-    UnfinishedSegment(ArchiveQuestions questions, OwnWal ownWal) {
+    UnfinishedSegment(ArchiveQuestions questions, PgWalReader ownWal) {
         this.origin = questions.origin();
         this.questions = questions;
         this.ownWal = ownWal;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -9,14 +9,15 @@ import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.Lack;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyState;
-import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
-import io.tidemark.pipeline.config.ArchiveGetSettings;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.base.config.ArchiveGetSettings;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.keys.tde.replay.KeyChange;
 import io.tidemark.pipeline.postgres.PromotionFiles;
-import io.tidemark.pipeline.stage.DurableFile.Admission;
-import io.tidemark.pipeline.tde.replay.KeyChange;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
+import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -278,7 +279,8 @@ public final class WalFetcher {
     }
 
     private Mono<Answer> askAll(FetchRequest request, Admission admission) {
-        UnfinishedSegment unfinished = new UnfinishedSegment(questions, new OwnWal(questions, settings.deadline()));
+        UnfinishedSegment unfinished =
+                new UnfinishedSegment(questions, new PgWalReader(questions, settings.deadline()));
         Function<FoundFile, Mono<Void>> target = found -> delivery.write(found, request, admission);
         return questions
                 .askAll(

@@ -5,22 +5,22 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
-import io.tidemark.pipeline.catalog.layout.CaptureName;
-import io.tidemark.pipeline.catalog.layout.Node;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.sealed.SealedBody;
-import io.tidemark.pipeline.catalog.segments.WalState;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.keys.tde.Captures;
 import io.tidemark.pipeline.postgres.WalProtection;
-import io.tidemark.pipeline.stage.Compress;
-import io.tidemark.pipeline.stage.ContentDigest;
-import io.tidemark.pipeline.stage.WalCipherStage;
-import io.tidemark.pipeline.tde.Captures;
-import io.tidemark.pipeline.wal.SegmentCheck.Extent;
-import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.SegmentCheck.Extent;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.layout.CaptureName;
+import io.tidemark.pipeline.repository.catalog.layout.Node;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.repository.catalog.segments.WalState;
+import io.tidemark.pipeline.repository.stage.Compress;
+import io.tidemark.pipeline.repository.stage.ContentDigest;
+import io.tidemark.pipeline.repository.stage.WalCipherStage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,7 +179,7 @@ final class WalPreparation {
     Mono<Boolean> isUnfinished(OfferedFile file, SegmentKeys keys) {
         return Mono.fromCallable(() -> file.name() instanceof WalFileName.Segment segment
                         && new UnfinishedMarks(origin.directory()).has(segment.name())
-                        && OwnWal.lengthWithoutZeros(file.path()) < file.sizeBytes())
+                        && PgWalReader.lengthWithoutZeros(file.path()) < file.sizeBytes())
                 .subscribeOn(files)
                 .filter(endsWithZeros -> endsWithZeros)
                 .filterWhen(any -> keys.state() == WalState.AS_FOUND

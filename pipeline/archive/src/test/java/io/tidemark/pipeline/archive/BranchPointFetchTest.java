@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,14 +9,14 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.segments.ChosenBranch;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
-import io.tidemark.pipeline.stage.DurableFile.Admission;
-import io.tidemark.pipeline.wal.WalFileName;
-import io.tidemark.pipeline.wal.WalFixtures;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFixtures;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
+import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.stage.DurableFile.Admission;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
@@ -137,7 +137,7 @@ final class FetchedAheadTest {
         TdeServer.takeKey(bench);
 
         StepVerifier.create(bench.fetcher().deliver(held, request(ENCRYPTED), Admission.always()))
-                .verifyError(io.tidemark.pipeline.failure.KeysFailed.class);
+                .verifyError(io.tidemark.pipeline.base.failure.KeysFailed.class);
 
         assertThat(filesInWal()).containsExactly(ENCRYPTED);
     }

@@ -7,9 +7,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.stage.Bytes;
-import io.tidemark.pipeline.wal.MadeSegment;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.postgres.wal.MadeSegment;
+import io.tidemark.pipeline.repository.stage.Bytes;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.tidemark.pipeline.archive;
 import static io.tidemark.pipeline.archive.ArchiveBench.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.keys.MemoryDirectory;
+import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
 import io.tidemark.sinks.testing.FaultyStore;

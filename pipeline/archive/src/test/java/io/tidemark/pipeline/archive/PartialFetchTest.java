@@ -9,7 +9,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.Answer.InDoubt;
-import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,8 +4,8 @@ import static io.tidemark.pipeline.archive.ArchiveBench.SEGMENT;
 import static io.tidemark.pipeline.archive.ArchiveBench.SYSTEM;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.wal.WalFixtures;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.postgres.wal.WalFixtures;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;

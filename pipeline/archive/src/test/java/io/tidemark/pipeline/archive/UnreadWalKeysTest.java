@@ -2,11 +2,11 @@ package io.tidemark.pipeline.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.stage.Bytes;
-import io.tidemark.pipeline.wal.WalFixtures;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.postgres.wal.WalFixtures;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.stage.Bytes;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;

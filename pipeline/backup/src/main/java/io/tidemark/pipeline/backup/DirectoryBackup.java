@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -28,15 +28,15 @@ import io.tidemark.pipeline.backup.source.SourceReading;
 import io.tidemark.pipeline.backup.source.StoppedFinalCheck;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.wal.HistoryFiles;
-import io.tidemark.pipeline.catalog.layout.Node;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.keys.tde.TdeDirectory;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.postgres.PgControl;
-import io.tidemark.pipeline.tde.TdeDirectory;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.repository.catalog.layout.Node;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

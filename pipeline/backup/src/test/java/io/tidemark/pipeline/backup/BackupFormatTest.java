@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.backup.request.BackupResult;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.manifest.BackupFormat;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupFormat;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.repository.catalog.manifest.Layout;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.backup.request.BackupSettings;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
-import io.tidemark.pipeline.catalog.pack.LiveBytes;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutChunk;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.repository.catalog.pack.LiveBytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

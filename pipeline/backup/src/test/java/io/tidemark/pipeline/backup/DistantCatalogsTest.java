@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.backup;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.names.BackupNames;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.wal.heap.CatalogChange;
-import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
+import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.names.BackupNames;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.sinks.testing.MemoryStore;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.io.IOException;

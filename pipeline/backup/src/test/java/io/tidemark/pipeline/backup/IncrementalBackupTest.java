@@ -1,22 +1,22 @@
 package io.tidemark.pipeline.backup;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.backup.request.BackupResult;
-import io.tidemark.pipeline.catalog.expiry.Tombstone;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.pack.PackReader;
-import io.tidemark.pipeline.catalog.pack.ReadingTurns;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
-import io.tidemark.pipeline.catalog.pack.StoredText;
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.pack.PackReader;
+import io.tidemark.pipeline.repository.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.repository.catalog.pack.StoredText;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.backup;
 
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupSettings;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.conninfo.AuthenticationRules;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.postgres.conninfo.HostAddress;

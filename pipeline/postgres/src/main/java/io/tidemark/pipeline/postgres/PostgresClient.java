@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.conninfo.HostAddress;
 import io.tidemark.pipeline.postgres.conninfo.TlsSettings;
 import io.tidemark.pipeline.postgres.message.ServerErrors;

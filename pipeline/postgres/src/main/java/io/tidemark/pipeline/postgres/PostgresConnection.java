@@ -2,12 +2,12 @@ package io.tidemark.pipeline.postgres;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.postgres.wire.Security;
 import io.tidemark.pipeline.postgres.wire.Wire;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.wal.KnownPostgres;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.postgres.wal.KnownPostgres;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

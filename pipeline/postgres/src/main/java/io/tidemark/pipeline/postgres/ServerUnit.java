@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.base.host.ShellWord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

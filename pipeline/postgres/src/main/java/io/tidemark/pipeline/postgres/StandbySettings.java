@@ -2,7 +2,7 @@ package io.tidemark.pipeline.postgres;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.wal.rmgr.XlogData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

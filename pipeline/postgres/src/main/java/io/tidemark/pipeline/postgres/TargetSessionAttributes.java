@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.EnumWord;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.EnumWord;
 import java.util.Optional;
 
 /** Decides which of several hosts is suitable. Source: PostgreSQL 17, libpq, target_session_attrs. */

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.postgres;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;
 import io.tidemark.pipeline.postgres.wire.Wire;

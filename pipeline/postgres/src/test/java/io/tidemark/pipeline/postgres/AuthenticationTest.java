@@ -3,9 +3,9 @@ package io.tidemark.pipeline.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.testing.ScramServer;
 import io.tidemark.pipeline.postgres.testing.ScriptedPostgres;
 import io.tidemark.pipeline.postgres.testing.ServerBytes;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.kmip.tls.TlsFiles;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.conninfo.AuthenticationRules.ChannelBinding;
 import io.tidemark.pipeline.postgres.conninfo.HostAddress;
 import io.tidemark.pipeline.postgres.conninfo.KeepAlive;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.conninfo.HostAddress;
 import io.tidemark.pipeline.postgres.conninfo.SslMode;
 import io.tidemark.pipeline.postgres.conninfo.TlsSettings;

@@ -15,12 +15,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.failure.NotInThisVersion;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.testing.ScriptedPostgres;
 import io.tidemark.pipeline.postgres.testing.ServerBytes;
-import io.tidemark.pipeline.wal.KnownPostgres;
+import io.tidemark.pipeline.postgres.wal.KnownPostgres;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.archive;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -8,23 +8,23 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
+import io.tidemark.pipeline.archive.WalOperations;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyState;
-import io.tidemark.pipeline.catalog.segments.ChosenBranch;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.fetch.Recoveries;
-import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.engine.operation.WalOperations;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.RunningServer;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
+import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

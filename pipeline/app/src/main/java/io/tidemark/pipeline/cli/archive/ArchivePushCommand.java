@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.cli.archive;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalArchiver;
+import io.tidemark.pipeline.archive.WalOperations;
+import io.tidemark.pipeline.archive.WalOperations.Reach;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.operation.WalOperations;
-import io.tidemark.pipeline.engine.operation.WalOperations.Reach;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.cli.archive;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.Origin;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.base.config.DaemonRules;
+import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.daemon.BackgroundStart;
-import io.tidemark.pipeline.host.ShellLine;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.ClusterFacts;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.nio.file.Path;
 import java.time.Duration;

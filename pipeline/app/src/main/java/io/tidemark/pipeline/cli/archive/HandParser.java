@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.archive;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

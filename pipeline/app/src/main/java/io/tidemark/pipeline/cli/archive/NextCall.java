@@ -2,12 +2,12 @@ package io.tidemark.pipeline.cli.archive;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.batch.Batch;
+import io.tidemark.pipeline.base.config.Configuration;
+import io.tidemark.pipeline.base.config.DaemonRules;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.config.DaemonRules;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.BackgroundStart;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.archive;
 
+import io.tidemark.pipeline.archive.receive.Heartbeat;
+import io.tidemark.pipeline.archive.receive.ReceiveOperation;
+import io.tidemark.pipeline.archive.receive.Receiver;
+import io.tidemark.pipeline.base.config.ReceiveRules;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.config.ReceiveRules;
-import io.tidemark.pipeline.engine.operation.ReceiveOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.ReplicationSlot;
-import io.tidemark.pipeline.receive.Heartbeat;
-import io.tidemark.pipeline.receive.Receiver;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.backup;
 
 import io.tidemark.pipeline.backup.tde.TdeSummary;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.keys.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,21 +1,21 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
+import io.tidemark.pipeline.base.config.Advice;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.check.CheckOperation;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
-import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.config.Advice;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.notify.Destinations;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.engine.operation.CheckOperation;
-import io.tidemark.pipeline.failure.UsageError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ public final class CheckCommand implements Verb {
     private CheckReport check(CommandContext context, Predicate<Finding> isExpected) {
         Duration deadline = DurationOption.read("--timeout", timeout);
         ClusterSettings cluster = context.cluster();
-        ExpectedCommand archiveCommand = archiveCommand(context, cluster);
+        ArchiveCommandLine archiveCommand = archiveCommand(context, cluster);
         Instant begun = context.clock().instant();
         List<Finding> findings = new ArrayList<>();
         ServiceProbe service = ServiceProbe.of(context);
@@ -168,11 +168,11 @@ public final class CheckCommand implements Verb {
     }
 
     /** Returns the archive_command that leads to the configuration of a context. */
-    public static ExpectedCommand archiveCommand(CommandContext context, ClusterSettings cluster) {
+    public static ArchiveCommandLine archiveCommand(CommandContext context, ClusterSettings cluster) {
         List<String> words = context.site().carriedConfiguration();
         words.addAll(List.of("--cluster", cluster.name()));
         int config = words.indexOf("--config");
-        return new ExpectedCommand(
+        return new ArchiveCommandLine(
                 context.installation().launcher().toAbsolutePath(),
                 words,
                 config < 0 ? null : words.get(config + 1),

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.declaration.ConfigurationReference;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.cli.extras.ConfigImportCommand;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.declaration.ConfigurationReference;
-import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.cli.tools.ConfigImportCommand;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

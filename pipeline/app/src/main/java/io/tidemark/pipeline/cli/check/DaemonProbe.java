@@ -2,12 +2,12 @@ package io.tidemark.pipeline.cli.check;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.base.config.DaemonRules;
+import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
-import io.tidemark.pipeline.config.DaemonRules;
-import io.tidemark.pipeline.daemon.units.Systemctl;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.setup.units.Systemctl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import reactor.core.publisher.Mono;

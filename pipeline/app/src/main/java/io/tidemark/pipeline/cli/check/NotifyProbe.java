@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.daemon.notify.Destinations;
-import io.tidemark.pipeline.daemon.units.Systemctl;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.setup.units.Systemctl;
 
 /** Checks whether the configured notifications would be sent. It sends none. */
 record NotifyProbe(Destinations destinations, ServiceProbe service) implements Probe {

@@ -1,20 +1,20 @@
 package io.tidemark.pipeline.cli.check;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.failure.FailureKind;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
-import io.tidemark.pipeline.daemon.units.Systemctl;
-import io.tidemark.pipeline.failure.FailureKind;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.setup.units.Systemctl;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.daemon.units.ServerService;
-import io.tidemark.pipeline.daemon.units.UnitOrder;
+import io.tidemark.pipeline.setup.units.ServerService;
+import io.tidemark.pipeline.setup.units.UnitOrder;
 import java.util.Optional;
 import java.util.stream.Collectors;
 

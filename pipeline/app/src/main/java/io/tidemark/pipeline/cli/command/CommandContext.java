@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.command;
 
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.Configuration;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.base.host.Installation;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.Site;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.hint.ClusterHints;
-import io.tidemark.pipeline.host.Installation;
+import io.tidemark.pipeline.runtime.Engine;
+import io.tidemark.pipeline.runtime.Occasion;
+import io.tidemark.pipeline.runtime.Site;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;

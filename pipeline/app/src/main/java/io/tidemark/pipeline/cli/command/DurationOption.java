@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.command;
 
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

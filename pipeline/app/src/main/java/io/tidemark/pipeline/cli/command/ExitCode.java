@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.command;
 
-import io.tidemark.pipeline.engine.operation.report.FailureKinds;
-import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.base.failure.FailureKind;
+import io.tidemark.pipeline.runtime.report.FailureKinds;
 
 /**
  * The exit codes, as the table in docs/reference/exit-codes.md has them. A code never gets another meaning. {@code ExitCodeTest} compares

@@ -11,7 +11,7 @@ import java.time.Duration;
  *       --cluster}, {@code --quiet}) are not declared again: the {@link CommandContext} has them. A command that has {@code --json},
  *       {@code --dry-run} or {@code --yes} declares them with these names;
  *   <li>add it to both lists in {@code Commands}, and renew the resource {@code help.txt} as {@code CommandsTest} says;
- *   <li>put its work into an operation, in {@code engine.operation}. The command reads options, calls the operation and prints.
+ *   <li>put its work into an operation, in the module of its feature. The command reads options, calls the operation and prints.
  * </ol>
  *
  * <p>If a command has subcommands, such as {@code keys rotate}, each of them has a class, and the class of the command itself does not

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.console;
 
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

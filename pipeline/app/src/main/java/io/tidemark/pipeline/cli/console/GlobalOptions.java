@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.console;
 
-import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.hint.ClusterHints;
+import io.tidemark.pipeline.base.config.Configuration;
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

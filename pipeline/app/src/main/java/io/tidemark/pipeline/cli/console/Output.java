@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.console;
 
-import io.tidemark.pipeline.hint.ClusterHints;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.repository.json.Json;
 import java.io.PrintStream;
 import java.util.function.Supplier;
 

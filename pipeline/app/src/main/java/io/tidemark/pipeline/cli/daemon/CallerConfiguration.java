@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.protocol.Call;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.stage.FileStamp;
+import io.tidemark.pipeline.repository.stage.FileStamp;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

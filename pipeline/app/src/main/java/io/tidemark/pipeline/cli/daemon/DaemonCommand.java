@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.Daemon;
 import io.tidemark.pipeline.daemon.DaemonSetup;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
-import io.tidemark.pipeline.engine.FileThreads;
+import io.tidemark.pipeline.runtime.FileThreads;
 import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;

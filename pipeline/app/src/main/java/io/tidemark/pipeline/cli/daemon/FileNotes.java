@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.event.Severity;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

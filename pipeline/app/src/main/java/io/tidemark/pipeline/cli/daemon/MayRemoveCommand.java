@@ -3,7 +3,7 @@ package io.tidemark.pipeline.cli.daemon;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.operation.loss.ServiceRemoval;
+import io.tidemark.pipeline.workflow.loss.ServiceRemoval;
 import picocli.CommandLine.Command;
 
 /** {@code daemon may-remove}: the packages ask this before they stop the service for good. Hidden, because only their scripts run it. */

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.daemon.notify.Destinations;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

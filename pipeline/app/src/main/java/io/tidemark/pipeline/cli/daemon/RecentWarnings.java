@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.event.Severity;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.daemon.StatusReport;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.event.Severity;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJob;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.DaemonWork;
 import io.tidemark.pipeline.daemon.StatusReport;
@@ -16,9 +16,9 @@ import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Receivers;
 import io.tidemark.pipeline.daemon.service.Service;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.runtime.Engine;
+import io.tidemark.pipeline.runtime.Occasion;
+import io.tidemark.pipeline.runtime.Site;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.cli.daemon;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.archive.Origin;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.RepositoryPlace;
+import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallerView;
 import java.io.IOException;

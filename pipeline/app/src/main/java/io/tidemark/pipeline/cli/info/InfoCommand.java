@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.cli.info;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.check.InfoOperation;
+import io.tidemark.pipeline.check.InfoOperation.Contents;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -11,13 +13,11 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.KeysAuditText;
 import io.tidemark.pipeline.cli.text.AsOfOption;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.report.Answer;
-import io.tidemark.pipeline.engine.operation.report.InfoOperation;
-import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
-import io.tidemark.pipeline.engine.operation.report.NewestSettings;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.restore.saved.NewestSettings;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.Answer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

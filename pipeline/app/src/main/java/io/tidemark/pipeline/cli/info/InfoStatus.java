@@ -2,15 +2,15 @@ package io.tidemark.pipeline.cli.info;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.production.Outlook;
-import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.check.InfoOperation.Contents;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
-import io.tidemark.pipeline.config.Concern;
-import io.tidemark.pipeline.engine.operation.report.Answer;
-import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
-import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
+import io.tidemark.pipeline.repository.catalog.production.Outlook;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.Answer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.info;
 
-import io.tidemark.pipeline.engine.operation.report.NewestSettings;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.restore.saved.NewestSettings;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.info;
 
-import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.damage.KnownDamage;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
-import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.repository.catalog.damage.Damage;
+import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import java.time.Instant;
 import java.util.List;
 

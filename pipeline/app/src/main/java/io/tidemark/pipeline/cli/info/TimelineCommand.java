@@ -1,9 +1,12 @@
 package io.tidemark.pipeline.cli.info;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.check.InfoOperation;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -11,16 +14,13 @@ import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.operation.ExpireOperation;
-import io.tidemark.pipeline.engine.operation.report.Answer;
-import io.tidemark.pipeline.engine.operation.report.InfoOperation;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.inspect.page.RecoveryPage;
-import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
-import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
+import io.tidemark.pipeline.maintenance.expire.ExpireOperation;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.search.Answer;
+import io.tidemark.pipeline.search.page.RecoveryPage;
+import io.tidemark.pipeline.search.timeline.RecoveryMap;
+import io.tidemark.pipeline.search.timeline.RepositoryMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

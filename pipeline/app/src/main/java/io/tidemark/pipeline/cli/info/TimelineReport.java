@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.info;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.inspect.find.LogEvent;
-import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
-import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.search.find.LogEvent;
+import io.tidemark.pipeline.search.timeline.RecoveryMap;
+import io.tidemark.pipeline.search.timeline.RepositoryMap;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

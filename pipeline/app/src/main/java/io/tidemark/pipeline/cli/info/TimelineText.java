@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.info;
 
-import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.inspect.timeline.LaneRow;
-import io.tidemark.pipeline.inspect.timeline.LaneRow.Kind;
-import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
-import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
-import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
-import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Span;
-import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
-import io.tidemark.pipeline.inspect.timeline.RestoreLines;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.timeline.LaneRow;
+import io.tidemark.pipeline.search.timeline.LaneRow.Kind;
+import io.tidemark.pipeline.search.timeline.RecoveryMap;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Span;
+import io.tidemark.pipeline.search.timeline.RepositoryMap;
+import io.tidemark.pipeline.search.timeline.RestoreLines;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -4,20 +4,20 @@ import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.CaptureName;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.engine.operation.loss.KeyNeed;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.inspect.keys.AuditedRepository;
-import io.tidemark.pipeline.inspect.keys.AuditedSystem;
-import io.tidemark.pipeline.inspect.keys.Destruction;
-import io.tidemark.pipeline.inspect.keys.KeyHistory;
-import io.tidemark.pipeline.inspect.keys.KeyName;
-import io.tidemark.pipeline.inspect.keys.LoggedChange;
-import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.keys.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.CaptureName;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.search.keys.AuditedRepository;
+import io.tidemark.pipeline.search.keys.AuditedSystem;
+import io.tidemark.pipeline.search.keys.DestroyedKeyEffects;
+import io.tidemark.pipeline.search.keys.KeyHistory;
+import io.tidemark.pipeline.search.keys.KeyName;
+import io.tidemark.pipeline.search.keys.LoggedChange;
+import io.tidemark.pipeline.workflow.keys.KeyNeed;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ public record AuditReport(
                     all(system.wal(), OfWal::of),
                     all(system.changes(), OfChange::of),
                     system.doubts(),
-                    name == null ? null : Destroying.of(Destruction.of(system, name), name, needs));
+                    name == null ? null : Destroying.of(DestroyedKeyEffects.of(system, name), name, needs));
         }
     }
 
@@ -189,7 +189,7 @@ public record AuditReport(
             List<InUse> leftOver,
             List<OfRestore> restoresWithOtherKeyOnly,
             @Json.IfPresent @Nullable OfChange standbysNeedUntil) {
-        static Destroying of(Destruction one, KeyName name, List<KeyNeed> needs) {
+        static Destroying of(DestroyedKeyEffects one, KeyName name, List<KeyNeed> needs) {
             return new Destroying(
                     name.text(),
                     one.isKnown(),
@@ -209,7 +209,7 @@ public record AuditReport(
     }
 
     record InUse(String node, List<String> files, Instant seen) {
-        static InUse of(Destruction.Server server) {
+        static InUse of(DestroyedKeyEffects.Server server) {
             return new InUse(server.node().name(), server.files(), server.seen());
         }
     }

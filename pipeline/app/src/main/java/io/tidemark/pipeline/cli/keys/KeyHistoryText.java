@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.keys;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.host.EnumWord;
-import io.tidemark.pipeline.inspect.keys.KeyHistory;
+import io.tidemark.pipeline.base.host.EnumWord;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.keys.KeyHistory;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

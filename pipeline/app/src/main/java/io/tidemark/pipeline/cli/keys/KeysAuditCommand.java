@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.engine.operation.loss.KeyNeed;
-import io.tidemark.pipeline.engine.operation.loss.KeyNeeds;
-import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.inspect.keys.AuditedRepository;
-import io.tidemark.pipeline.inspect.keys.AuditedSystem;
-import io.tidemark.pipeline.inspect.keys.Destruction;
-import io.tidemark.pipeline.inspect.keys.KeyName;
+import io.tidemark.pipeline.search.keys.AuditedRepository;
+import io.tidemark.pipeline.search.keys.AuditedSystem;
+import io.tidemark.pipeline.search.keys.DestroyedKeyEffects;
+import io.tidemark.pipeline.search.keys.KeyName;
+import io.tidemark.pipeline.workflow.keys.KeyNeed;
+import io.tidemark.pipeline.workflow.keys.KeyNeeds;
+import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -94,8 +94,8 @@ final class KeysAuditCommand implements Verb {
         if (needs.stream().anyMatch(need -> need.kind() != KeyNeed.Kind.UNKNOWN)
                 || name != null
                         && systems.stream()
-                                .anyMatch(
-                                        system -> !Destruction.of(system, name).isSafe())) {
+                                .anyMatch(system ->
+                                        !DestroyedKeyEffects.of(system, name).isSafe())) {
             return ExitCode.REFUSED;
         }
         ExitCode worst = ExitCode.DONE;
@@ -109,7 +109,8 @@ final class KeysAuditCommand implements Verb {
         if (worst == ExitCode.DONE
                 && name != null
                 && systems.stream()
-                        .noneMatch(system -> Destruction.of(system, name).isKnown())) {
+                        .noneMatch(
+                                system -> DestroyedKeyEffects.of(system, name).isKnown())) {
             // The name is unknown, perhaps misspelt. This must not look like "safe to destroy".
             return ExitCode.USAGE;
         }

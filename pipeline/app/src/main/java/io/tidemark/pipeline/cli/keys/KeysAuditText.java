@@ -1,19 +1,19 @@
 package io.tidemark.pipeline.cli.keys;
 
-import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.operation.loss.KeyNeed;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.inspect.keys.AuditedRepository;
-import io.tidemark.pipeline.inspect.keys.AuditedSystem;
-import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
-import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
-import io.tidemark.pipeline.inspect.keys.AuditedSystem.Stretch;
-import io.tidemark.pipeline.inspect.keys.Destruction;
-import io.tidemark.pipeline.inspect.keys.KeyName;
-import io.tidemark.pipeline.inspect.keys.LoggedChange;
-import io.tidemark.pipeline.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.keys.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.repository.catalog.layout.Node;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.keys.AuditedRepository;
+import io.tidemark.pipeline.search.keys.AuditedSystem;
+import io.tidemark.pipeline.search.keys.AuditedSystem.Backup;
+import io.tidemark.pipeline.search.keys.AuditedSystem.Capture;
+import io.tidemark.pipeline.search.keys.AuditedSystem.Stretch;
+import io.tidemark.pipeline.search.keys.DestroyedKeyEffects;
+import io.tidemark.pipeline.search.keys.KeyName;
+import io.tidemark.pipeline.search.keys.LoggedChange;
+import io.tidemark.pipeline.workflow.keys.KeyNeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ public final class KeysAuditText {
                 if (name == null) {
                     add(lines, system);
                 } else {
-                    add(lines, Destruction.of(system, name));
+                    add(lines, DestroyedKeyEffects.of(system, name));
                 }
                 system.doubts().forEach(doubt -> lines.add("    NOT KNOWN " + Printable.of(doubt)));
             }
@@ -192,7 +192,7 @@ public final class KeysAuditText {
                 + stretch.to();
     }
 
-    private static void add(List<String> lines, Destruction destruction) {
+    private static void add(List<String> lines, DestroyedKeyEffects destruction) {
         destruction.keys().forEach(key -> lines.add("    key       " + described(key)));
         destruction
                 .backups()
@@ -219,7 +219,7 @@ public final class KeysAuditText {
                         + node.node()
                         + " from a dropped database: no server asks for the key; move such files out of pg_tde/"
                         + " before you upgrade pg_tde, which converts them all"));
-        for (Destruction.Restore restore : destruction.restores()) {
+        for (DestroyedKeyEffects.Restore restore : destruction.restores()) {
             LoggedChange from = restore.from();
             lines.add("    restore   backup " + restore.backup() + ": "
                     + (from == null

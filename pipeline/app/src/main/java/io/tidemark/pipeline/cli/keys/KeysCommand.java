@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.runtime.report.Printable;
 import picocli.CommandLine.Command;
 
 /** The command {@code keys}: everything about the keyset of a cluster. */

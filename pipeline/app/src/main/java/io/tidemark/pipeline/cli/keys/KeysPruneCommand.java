@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.keyset.KeysetPruning;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -1,21 +1,21 @@
 package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.crypto.keyset.Generation;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

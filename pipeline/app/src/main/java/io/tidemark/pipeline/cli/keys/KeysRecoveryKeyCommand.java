@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.cli.keys;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import com.google.gson.annotations.SerializedName;
+import io.tidemark.pipeline.base.config.SecretReference;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.config.SecretReference;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.tidemark.pipeline.cli.keys;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
+import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.keys;
 
+import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.util.List;
 
 /** Writes the report of {@code keys rotate} and {@code keys recipients --apply}. */

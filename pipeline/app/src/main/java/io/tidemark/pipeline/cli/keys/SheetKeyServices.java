@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.tde.TdeDirectory;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.keys.tde.TdeDirectory;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

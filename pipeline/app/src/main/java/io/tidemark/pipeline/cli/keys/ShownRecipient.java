@@ -6,7 +6,7 @@ import io.tidemark.crypto.keyset.ProviderKey;
 import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.repository.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

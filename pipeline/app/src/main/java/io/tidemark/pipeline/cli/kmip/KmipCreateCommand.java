@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.extras.kmip.KeyCreation;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.tools.kmip.KeyCreation;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

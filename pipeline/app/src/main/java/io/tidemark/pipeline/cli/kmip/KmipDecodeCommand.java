@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.extras.kmip.DecodedMessage;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.tools.kmip.DecodedMessage;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.retirement.KeyRetirement;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.workflow.keys.KeyRetirement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.cli.kmip;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.extras.kmip.KeyFetch.How;
+import io.tidemark.pipeline.tools.kmip.KeyFetch.How;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

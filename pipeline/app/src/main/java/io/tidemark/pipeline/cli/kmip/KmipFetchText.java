@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.EnumWord;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.extras.kmip.KeyFetch;
-import io.tidemark.pipeline.extras.kmip.KeyFetch.How;
-import io.tidemark.pipeline.extras.kmip.KeyFetch.Shown;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.EnumWord;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyRisk;
 import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.tools.kmip.KeyFetch;
+import io.tidemark.pipeline.tools.kmip.KeyFetch.How;
+import io.tidemark.pipeline.tools.kmip.KeyFetch.Shown;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.kmip.UniqueIdentifier;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Choice;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

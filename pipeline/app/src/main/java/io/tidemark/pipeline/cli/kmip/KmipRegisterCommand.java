@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.crypto.keyset.KeyFile;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.kmip.GivenKey;
-import io.tidemark.pipeline.extras.kmip.KeyCreation;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.tools.kmip.GivenKey;
+import io.tidemark.pipeline.tools.kmip.KeyCreation;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

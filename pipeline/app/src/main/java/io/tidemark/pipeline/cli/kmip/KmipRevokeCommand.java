@@ -4,7 +4,7 @@ import io.tidemark.kmip.message.operation.Revoke;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.extras.retirement.KeyRetirement;
+import io.tidemark.pipeline.workflow.keys.KeyRetirement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

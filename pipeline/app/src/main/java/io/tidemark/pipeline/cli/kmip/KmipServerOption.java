@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import io.tidemark.pipeline.base.config.KeyProviderSettings;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.config.KeyProviderSettings;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.kmip.message.attribute.ObjectType;
 import io.tidemark.kmip.message.attribute.State;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.EnumWord;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.EnumWord;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;

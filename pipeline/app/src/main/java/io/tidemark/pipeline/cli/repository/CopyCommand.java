@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -7,15 +10,12 @@ import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.CopyOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.copy.CopyOperation;
 import io.tidemark.pipeline.maintenance.copy.CopyReport;
 import io.tidemark.pipeline.maintenance.copy.Share;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.sinks.decorator.Meter;
 import java.util.ArrayList;
 import java.util.List;

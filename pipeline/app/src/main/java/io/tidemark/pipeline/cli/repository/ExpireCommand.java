@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.cli.repository;
 
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -11,15 +12,14 @@ import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.ExpireOperation;
-import io.tidemark.pipeline.engine.operation.upkeep.ExpiryVerdict;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.expire.ExpireOperation;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
+import io.tidemark.pipeline.maintenance.expire.ExpiryVerdict;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport.Standing;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.List;

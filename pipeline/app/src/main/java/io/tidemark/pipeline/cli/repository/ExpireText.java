@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.backup.BackupOperation.Expired;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.operation.BackupOperation.Expired;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.hint.Message;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
+import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.sinks.AccessRefused;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.repository;
 
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.keyset.KeyFile;
+import io.tidemark.pipeline.base.config.RepositoryPlace;
+import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -10,16 +12,14 @@ import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.KeysCommand;
 import io.tidemark.pipeline.cli.keys.KeysStatusCommand;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
-import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
-import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
-import io.tidemark.pipeline.engine.text.Printable;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.setup.InitOperation;
+import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.loss.LeaveOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.workflow.loss.LeaveOperation;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

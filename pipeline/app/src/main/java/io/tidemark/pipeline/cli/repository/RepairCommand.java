@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -7,12 +9,10 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.upkeep.RepairOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.repair.RepairOperation;
 import io.tidemark.pipeline.maintenance.repair.RepairReport;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.repository;
 
+import io.tidemark.pipeline.check.sheet.SheetOperation;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
-import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import picocli.CommandLine.Command;
 
 /** The command {@code sheet}. */

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.repository;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -9,13 +10,12 @@ import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
-import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation.Verified;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.copy.Share;
+import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
+import io.tidemark.pipeline.maintenance.verify.VerifyOperation.Verified;
 import io.tidemark.pipeline.maintenance.verify.VerifyRequest;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.cli.repository;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.info.ShownDamage;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
-import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation.Verified;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.inspect.gaps.LostPeriod;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
+import io.tidemark.pipeline.maintenance.verify.VerifyOperation.Verified;
 import io.tidemark.pipeline.maintenance.verify.VerifyReport;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.gaps.LostPeriod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

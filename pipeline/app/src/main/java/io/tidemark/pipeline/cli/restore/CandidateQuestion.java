@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.cli.restore;
 
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
-import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.inspect.before.Candidates;
+import io.tidemark.pipeline.repository.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.before.Candidates;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;

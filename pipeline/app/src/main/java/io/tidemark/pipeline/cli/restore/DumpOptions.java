@@ -1,32 +1,32 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.base.config.RehearsalRules;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
-import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
-import io.tidemark.pipeline.engine.operation.scratch.DumpOperation;
-import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
-import io.tidemark.pipeline.engine.operation.scratch.WayOut;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.OwnCommand;
-import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.inspect.before.UndoneStatement;
-import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.dump.DatabaseExport;
-import io.tidemark.pipeline.restore.dump.Export;
-import io.tidemark.pipeline.restore.dump.SchemaExport;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.names.WantedName;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.rescue.CopyScope;
+import io.tidemark.pipeline.rescue.DumpOperation;
+import io.tidemark.pipeline.rescue.ExtractOperation;
+import io.tidemark.pipeline.rescue.RefusalHints;
+import io.tidemark.pipeline.rescue.dump.DatabaseExport;
+import io.tidemark.pipeline.rescue.dump.Export;
+import io.tidemark.pipeline.rescue.dump.SchemaExport;
+import io.tidemark.pipeline.restore.RestoreOperation;
 import io.tidemark.pipeline.restore.plan.LostState;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ final class DumpOptions {
             CopyScope scope,
             @Nullable Path pgDump,
             OwnCommand typed,
-            WayOut wayOut) {
+            RefusalHints wayOut) {
         @Nullable
         Path file() {
             return output instanceof DatabaseExport.ToFile to ? to.file().path() : null;

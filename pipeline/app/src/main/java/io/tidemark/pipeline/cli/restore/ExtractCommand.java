@@ -1,6 +1,10 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RehearsalRules;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -9,22 +13,18 @@ import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
-import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
-import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
-import io.tidemark.pipeline.engine.operation.scratch.WayOut;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.OwnCommand;
-import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.dump.DatabaseExport;
+import io.tidemark.pipeline.repository.catalog.names.WantedName;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.rescue.CopyScope;
+import io.tidemark.pipeline.rescue.ExtractOperation;
+import io.tidemark.pipeline.rescue.RefusalHints;
+import io.tidemark.pipeline.rescue.dump.DatabaseExport;
+import io.tidemark.pipeline.rescue.scratch.ExportFile;
+import io.tidemark.pipeline.rescue.scratch.TableExport;
+import io.tidemark.pipeline.restore.RestoreOperation;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.scratch.ExportFile;
-import io.tidemark.pipeline.restore.scratch.TableExport;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -218,7 +218,7 @@ public final class ExtractCommand implements Verb {
         return pgDump == null ? null : OptionText.path("--pg-dump", context.workingDirectory(), pgDump);
     }
 
-    private WayOut wayOut() {
+    private RefusalHints wayOut() {
         return new WholeDatabaseHint(typed(), out, undoing.undo ? asked.target : null);
     }
 

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.daemon.units.FillingUnit;
-import io.tidemark.pipeline.filling.DirectoryUsers;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.filling.FillingStatus;
-import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.repository.filling.DirectoryUsers;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
+import io.tidemark.pipeline.repository.filling.FillingStatus;
+import io.tidemark.pipeline.setup.units.FillingUnit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.filling.FillingRecord;
-import io.tidemark.pipeline.filling.FillingStatus;
+import io.tidemark.pipeline.repository.filling.FillingRecord;
+import io.tidemark.pipeline.repository.filling.FillingStatus;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.InstantRecovery;
 import io.tidemark.pipeline.restore.request.RestoreRequest;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.restore.dump.DatabaseExport;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.rescue.dump.DatabaseExport;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

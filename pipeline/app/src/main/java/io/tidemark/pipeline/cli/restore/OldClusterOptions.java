@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
 import java.nio.file.Path;

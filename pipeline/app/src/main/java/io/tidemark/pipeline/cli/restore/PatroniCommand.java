@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.restore;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.operation.restore.ParentDirectories;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.restore.directory.ParentDirectories;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

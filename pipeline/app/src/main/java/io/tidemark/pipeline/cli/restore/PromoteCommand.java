@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.archive.promotion.Promotion;
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.engine.operation.promotion.Promotion;
-import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

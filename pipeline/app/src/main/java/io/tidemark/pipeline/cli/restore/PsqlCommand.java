@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.restore;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.text.Confirmation;
-import io.tidemark.pipeline.engine.operation.restore.Objection;
-import io.tidemark.pipeline.engine.operation.restore.RestoreCaller;
-import io.tidemark.pipeline.engine.operation.saved.SavedRepository;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.inspect.before.Candidates;
+import io.tidemark.pipeline.restore.Objection;
+import io.tidemark.pipeline.restore.RestoreCaller;
+import io.tidemark.pipeline.restore.saved.SavedRepository;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.before.Candidates;
 
 /** Answers the questions of a restore from the command's options, or passes them on to the person at the terminal. */
 record RestoreAnswers(CommandContext context, RestoreCommand options) implements RestoreCaller {

@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.GroupedOptions;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.engine.operation.restore.OldHost;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.request.ConfigChoice;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.saved.OldHost;
 import io.tidemark.pipeline.restore.time.TimeReader;
+import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.base.config.RehearsalRules;
+import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
@@ -7,13 +9,8 @@ import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
-import io.tidemark.pipeline.engine.operation.scratch.Audience;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.inspect.before.TurningPoint;
-import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.rescue.RescueObserver;
+import io.tidemark.pipeline.restore.RestoreOperation;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -21,6 +18,9 @@ import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.ServerProcess;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
 import io.tidemark.pipeline.restore.time.TimeReader;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.before.TurningPoint;
+import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
@@ -154,8 +154,8 @@ final class ScratchOptions {
     }
 
     /** Returns who prints the plan in short, and shows the progress. */
-    Audience audience(CommandContext context) {
-        return new Audience() {
+    RescueObserver audience(CommandContext context) {
+        return new RescueObserver() {
             @Override
             public void planned(RestorePlan plan) {
                 if (!json) {

@@ -1,20 +1,20 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.inspect.before.ArchiveWait;
-import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.time.TimeReader;
+import io.tidemark.pipeline.search.before.ArchiveWait;
+import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,28 +2,28 @@ package io.tidemark.pipeline.cli.restore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RehearsalRules;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RehearsalRules;
-import io.tidemark.pipeline.engine.operation.RestoreOperation;
-import io.tidemark.pipeline.engine.operation.scratch.CopyScope;
-import io.tidemark.pipeline.engine.operation.scratch.UndoOperation;
-import io.tidemark.pipeline.engine.operation.scratch.WayOut;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.inspect.before.TurningPoint;
-import io.tidemark.pipeline.inspect.before.UndoneStatement;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.repository.catalog.names.WantedName;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.rescue.CopyScope;
+import io.tidemark.pipeline.rescue.RefusalHints;
+import io.tidemark.pipeline.rescue.UndoOperation;
+import io.tidemark.pipeline.rescue.scratch.ExportFile;
+import io.tidemark.pipeline.rescue.undo.Undo;
+import io.tidemark.pipeline.restore.RestoreOperation;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.scratch.ExportFile;
-import io.tidemark.pipeline.restore.undo.Undo;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.before.TurningPoint;
+import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -63,7 +63,7 @@ final class UndoOptions {
             List<WantedName> tables,
             ExportFile file,
             CopyScope scope,
-            WayOut wayOut) {
+            RefusalHints wayOut) {
         requireTransaction(asked.target);
         file.requireWritable();
         RehearsalRules rules = asked.rules(context, null);

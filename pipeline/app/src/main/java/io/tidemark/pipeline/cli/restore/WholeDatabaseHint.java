@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.engine.operation.scratch.WayOut;
-import io.tidemark.pipeline.hint.OwnCommand;
-import io.tidemark.pipeline.hint.ShownCommand;
-import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.rescue.RefusalHints;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param undone the target of an undo; null for other rescues
  */
 record WholeDatabaseHint(
-        OwnCommand typed, String out, @Nullable TargetOptions undone) implements WayOut {
+        OwnCommand typed, String out, @Nullable TargetOptions undone) implements RefusalHints {
     private static final String SUFFIX = "_before";
 
     @Override

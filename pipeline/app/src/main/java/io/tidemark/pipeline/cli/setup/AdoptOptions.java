@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.setup;
 
-import io.tidemark.pipeline.extras.adoption.AdoptedInstallation.Trust;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.setup.adoption.AdoptedInstallation.Trust;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,23 +1,23 @@
 package io.tidemark.pipeline.cli.setup;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.keyset.RecoveryRecipient;
-import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.operation.report.NewestSettings;
-import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
-import io.tidemark.pipeline.engine.operation.saved.RestoredServer;
-import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
-import io.tidemark.pipeline.extras.adoption.AdoptionSources;
-import io.tidemark.pipeline.extras.setup.LocalServer;
-import io.tidemark.pipeline.extras.setup.ServerChoice;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.restore.saved.NewestSettings;
+import io.tidemark.pipeline.restore.saved.OfferedSettings;
+import io.tidemark.pipeline.restore.saved.RestoredServer;
+import io.tidemark.pipeline.setup.LocalServer;
+import io.tidemark.pipeline.setup.ServerChoice;
+import io.tidemark.pipeline.setup.adoption.AdoptionSources;
+import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

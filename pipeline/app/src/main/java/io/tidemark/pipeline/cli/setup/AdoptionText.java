@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.setup;
 
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.engine.operation.report.NewestSettings;
-import io.tidemark.pipeline.extras.adoption.AdoptedInstallation;
-import io.tidemark.pipeline.extras.adoption.AdoptionSources;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.restore.saved.NewestSettings;
+import io.tidemark.pipeline.setup.adoption.AdoptedInstallation;
+import io.tidemark.pipeline.setup.adoption.AdoptionSources;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,21 +1,21 @@
 package io.tidemark.pipeline.cli.setup;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.crypto.keyset.FileRecipient;
 import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
+import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

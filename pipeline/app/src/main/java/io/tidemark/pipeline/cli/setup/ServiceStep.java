@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.cli.setup;
 
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.config.ReceiveRules;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.check.CheckOperation;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.replication.SynchronousProbe;
 import io.tidemark.pipeline.cli.check.ServiceProbe;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.Concern;
-import io.tidemark.pipeline.config.ReceiveRules;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.daemon.units.ServerService;
-import io.tidemark.pipeline.daemon.units.Systemctl;
-import io.tidemark.pipeline.daemon.units.UnitOrder;
-import io.tidemark.pipeline.engine.operation.CheckOperation;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.setup.units.ServerService;
+import io.tidemark.pipeline.setup.units.Systemctl;
+import io.tidemark.pipeline.setup.units.UnitOrder;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

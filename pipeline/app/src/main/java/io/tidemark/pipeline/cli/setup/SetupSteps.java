@@ -1,13 +1,22 @@
 package io.tidemark.pipeline.cli.setup;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitCleanUp;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.check.server.ExpectedCommand;
+import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.ProxySettings;
+import io.tidemark.pipeline.base.config.ReceiveRules;
+import io.tidemark.pipeline.base.config.RepositoryPlace;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -15,36 +24,27 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.cli.repository.InitCommand;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.Concern;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.ProxySettings;
-import io.tidemark.pipeline.config.ReceiveRules;
-import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.DataDirectorySystem;
-import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.operation.saved.RestoredServer;
-import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.adoption.ArchiverRetry;
-import io.tidemark.pipeline.extras.setup.ArchiveSettings;
-import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
-import io.tidemark.pipeline.extras.setup.LocalServer;
-import io.tidemark.pipeline.extras.setup.NewInstallation;
-import io.tidemark.pipeline.extras.setup.PatroniSettings;
-import io.tidemark.pipeline.extras.setup.WritablePlace;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.hint.ShownCommand;
-import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.Systems;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
+import io.tidemark.pipeline.restore.saved.RestoredServer;
+import io.tidemark.pipeline.runtime.Occasion;
+import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.setup.ArchiveSettings;
+import io.tidemark.pipeline.setup.ChangedConfiguration;
+import io.tidemark.pipeline.setup.InitOperation;
+import io.tidemark.pipeline.setup.LocalServer;
+import io.tidemark.pipeline.setup.NewInstallation;
+import io.tidemark.pipeline.setup.PatroniSettings;
+import io.tidemark.pipeline.setup.WritablePlace;
+import io.tidemark.pipeline.setup.adoption.ArchiverRetry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -335,7 +335,7 @@ final class SetupSteps {
     }
 
     private void printForPatroni() {
-        ExpectedCommand command = CheckCommand.archiveCommand(context, cluster);
+        ArchiveCommandLine command = CheckCommand.archiveCommand(context, cluster);
         line("Patroni", "patroni.yml needs these keys on every node; merge those that it lacks, and reload Patroni:");
         PatroniSettings.lines(
                         command.text(),

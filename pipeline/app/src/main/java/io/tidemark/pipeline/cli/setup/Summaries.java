@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.cli.setup;
 
+import io.tidemark.pipeline.base.config.BackupDefaults;
+import io.tidemark.pipeline.base.config.declaration.Settings;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.config.BackupDefaults;
-import io.tidemark.pipeline.config.declaration.Settings;
-import io.tidemark.pipeline.extras.setup.ArchiveSettings;
-import io.tidemark.pipeline.extras.setup.LocalServer;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.setup.ArchiveSettings;
+import io.tidemark.pipeline.setup.LocalServer;
 import java.util.Map;
 
 /** How {@code setup} offers and sets up incremental backups that read only the blocks in PostgreSQL's WAL summaries. */

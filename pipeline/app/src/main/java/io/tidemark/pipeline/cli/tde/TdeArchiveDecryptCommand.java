@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.tde;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.PassedOn;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.extras.wrapper.ArchiveWrapper;
-import io.tidemark.pipeline.extras.wrapper.CommandEnded;
+import io.tidemark.pipeline.tools.wrapper.ArchiveWrapper;
+import io.tidemark.pipeline.tools.wrapper.CommandEnded;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

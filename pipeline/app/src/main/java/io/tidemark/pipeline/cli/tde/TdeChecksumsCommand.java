@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.tde.RelationCheck;
-import io.tidemark.pipeline.extras.tde.RelationReport;
-import io.tidemark.pipeline.extras.tde.RelationReport.Fault;
-import io.tidemark.pipeline.extras.tde.RelationReport.Kind;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.tools.tde.RelationCheck;
+import io.tidemark.pipeline.tools.tde.RelationReport;
+import io.tidemark.pipeline.tools.tde.RelationReport.Fault;
+import io.tidemark.pipeline.tools.tde.RelationReport.Kind;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

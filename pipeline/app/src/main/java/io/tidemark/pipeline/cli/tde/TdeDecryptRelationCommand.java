@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.cli.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.extras.tde.RelationOpening;
-import io.tidemark.pipeline.extras.tde.RelationOpening.Form;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.tools.tde.RelationOpening;
+import io.tidemark.pipeline.tools.tde.RelationOpening.Form;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.tde;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.extras.tde.KeyDirectory;
+import io.tidemark.pipeline.tools.tde.KeyDirectory;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.cli.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.extras.tde.WalConversion.Coverage;
-import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
+import io.tidemark.pipeline.tools.tde.WalConversion.Coverage;
+import io.tidemark.pipeline.tools.tde.WalConversion.Segment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

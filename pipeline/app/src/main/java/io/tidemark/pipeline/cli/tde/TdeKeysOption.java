@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.tde;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.extras.tde.KeyDirectory;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
-import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
+import io.tidemark.pipeline.tools.tde.KeyDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

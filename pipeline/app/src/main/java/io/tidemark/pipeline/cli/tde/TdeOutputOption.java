@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.tde;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.extras.tde.Destination;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.tools.tde.Destination;
 import picocli.CommandLine.Option;
 
 /** The option for the place where decrypted or encrypted data is written. */

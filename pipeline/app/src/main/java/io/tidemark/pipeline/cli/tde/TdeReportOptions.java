@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.tde;
 
+import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.extras.tde.KeyReport;
-import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.tools.tde.KeyReport;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.tde;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.extras.tde.WalConversion;
-import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.tools.tde.WalConversion;
+import io.tidemark.pipeline.tools.tde.WalConversion.Segment;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

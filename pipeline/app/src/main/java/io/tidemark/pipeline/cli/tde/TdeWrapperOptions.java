@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.cli.tde;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.extras.tde.WalConversion;
-import io.tidemark.pipeline.extras.wrapper.Plaintext;
-import io.tidemark.pipeline.extras.wrapper.RequestedFile;
-import io.tidemark.pipeline.extras.wrapper.WrappedCommand;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.tools.tde.WalConversion;
+import io.tidemark.pipeline.tools.wrapper.Plaintext;
+import io.tidemark.pipeline.tools.wrapper.RequestedFile;
+import io.tidemark.pipeline.tools.wrapper.WrappedCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.engine.EarlierRepository;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.restore.time.TimeReader;
+import io.tidemark.pipeline.runtime.EarlierRepository;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.text;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console;
-import io.tidemark.pipeline.failure.UsageError;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.HintedMessage;
-import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.HintedMessage;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.runtime.report.Printable;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a failure for a person: a line that says what happened, a line for each detail, and the hint. */

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.text;
 
+import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

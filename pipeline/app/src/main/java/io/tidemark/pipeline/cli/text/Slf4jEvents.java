@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.text;
 
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.event.Severity;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.runtime.report.Printable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.text;
 
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.engine.text.Printable;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.text.TargetTime;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.hint.ShownCommand;
-import io.tidemark.pipeline.inspect.before.UndoneStatement;
-import io.tidemark.pipeline.inspect.find.LogEvent;
-import io.tidemark.pipeline.inspect.find.LogQuery;
-import io.tidemark.pipeline.inspect.find.TableChange;
-import io.tidemark.pipeline.inspect.find.WrittenTransaction;
-import io.tidemark.pipeline.wal.RowChange;
+import io.tidemark.pipeline.postgres.wal.RowChange;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.before.UndoneStatement;
+import io.tidemark.pipeline.search.find.LogEvent;
+import io.tidemark.pipeline.search.find.LogQuery;
+import io.tidemark.pipeline.search.find.TableChange;
+import io.tidemark.pipeline.search.find.WrittenTransaction;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

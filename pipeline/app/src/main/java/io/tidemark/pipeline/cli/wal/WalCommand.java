@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.wal;
 
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.search.WalQueryOperation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

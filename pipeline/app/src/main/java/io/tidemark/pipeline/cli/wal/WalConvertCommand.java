@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.engine.operation.upkeep.ConvertOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.convert.ConvertOperation;
 import io.tidemark.pipeline.maintenance.convert.ConvertReport;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

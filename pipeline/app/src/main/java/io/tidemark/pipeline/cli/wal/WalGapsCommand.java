@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.operation.report.Answer;
-import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.inspect.gaps.GapReport;
+import io.tidemark.pipeline.runtime.report.Printable;
+import io.tidemark.pipeline.search.Answer;
+import io.tidemark.pipeline.search.WalQueryOperation;
+import io.tidemark.pipeline.search.gaps.GapReport;
 import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.wal;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.hint.ShownCommand;
-import io.tidemark.pipeline.inspect.gaps.GapReport;
-import io.tidemark.pipeline.inspect.gaps.WalGap;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.search.gaps.GapReport;
+import io.tidemark.pipeline.search.gaps.WalGap;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -1,20 +1,20 @@
 package io.tidemark.pipeline.cli.wal;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.archive.GiveUpOperation;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.Confirmation;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.operation.upkeep.GiveUpOperation;
-import io.tidemark.pipeline.engine.text.Printable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.runtime.report.Printable;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;

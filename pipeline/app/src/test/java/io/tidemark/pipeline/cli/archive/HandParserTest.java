@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Invocation;
-import io.tidemark.pipeline.failure.UsageError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

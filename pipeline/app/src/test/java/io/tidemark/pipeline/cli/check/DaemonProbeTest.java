@@ -2,12 +2,12 @@ package io.tidemark.pipeline.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.base.config.DaemonRules;
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.Verdict;
-import io.tidemark.pipeline.config.DaemonRules;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,17 +2,17 @@ package io.tidemark.pipeline.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.failure.Busy;
-import io.tidemark.pipeline.failure.DeadlinePassed;
-import io.tidemark.pipeline.failure.FailureKind;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.NotInThisVersion;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.Busy;
+import io.tidemark.pipeline.base.failure.DeadlinePassed;
+import io.tidemark.pipeline.base.failure.FailureKind;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.cli.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.event.Severity;
 import org.junit.jupiter.api.Test;
 
 final class FileNotesTest {

@@ -3,8 +3,8 @@ package io.tidemark.pipeline.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.keyset.CheckValue;
-import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.keys.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.repository.json.Json;
 import org.junit.jupiter.api.Test;
 
 final class AuditReportTest {

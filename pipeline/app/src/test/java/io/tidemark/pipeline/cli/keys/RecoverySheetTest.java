@@ -2,7 +2,7 @@ package io.tidemark.pipeline.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

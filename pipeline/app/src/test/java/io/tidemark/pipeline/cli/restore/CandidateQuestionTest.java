@@ -1,21 +1,21 @@
 package io.tidemark.pipeline.cli.restore;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.names.RemovedObject;
-import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.text.Confirmation;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.inspect.before.Candidates;
-import io.tidemark.pipeline.inspect.before.UndoneStatement;
-import io.tidemark.pipeline.wal.heap.RelationKind;
+import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
+import io.tidemark.pipeline.repository.catalog.names.RemovedObject;
+import io.tidemark.pipeline.repository.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.search.before.Candidates;
+import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.restore.dump.DatabaseExport;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.rescue.dump.DatabaseExport;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.postgres.PageChecksum;
-import io.tidemark.pipeline.wal.WalFixtures;
+import io.tidemark.pipeline.postgres.wal.WalFixtures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.cli.tde;
 import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.TestCommands.Ended;
-import io.tidemark.pipeline.wal.MadeSegment;
+import io.tidemark.pipeline.postgres.wal.MadeSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package io.tidemark.pipeline.cli.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.Severity;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Console.Sink;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.Severity;
-import io.tidemark.pipeline.failure.UsageError;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.inspect.gaps.GapReport;
-import io.tidemark.pipeline.inspect.gaps.WalGap;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.search.gaps.GapReport;
+import io.tidemark.pipeline.search.gaps.WalGap;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.wal.WalFixtures;
+import io.tidemark.pipeline.postgres.wal.WalFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

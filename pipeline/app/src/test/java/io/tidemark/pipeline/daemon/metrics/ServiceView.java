@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.inspect.page.RecoveryPage;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import io.tidemark.pipeline.search.page.RecoveryPage;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

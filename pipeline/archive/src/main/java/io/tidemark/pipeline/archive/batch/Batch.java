@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive.batch;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Origin;
@@ -9,16 +9,16 @@ import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.replay.ReplayRewrite;
+import io.tidemark.pipeline.keys.tde.replay.RestoredKeyRules;
+import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.pgwal.ReadyFiles;
 import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.replay.ReplayRewrite;
-import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
-import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive.batch;
 
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.Severity;
 
 /** What a batch reports. */
 final class BatchEvent {

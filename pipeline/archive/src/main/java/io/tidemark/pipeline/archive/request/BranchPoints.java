@@ -3,7 +3,7 @@ package io.tidemark.pipeline.archive.request;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.archive.request;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.segments.ChosenBranch;
-import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.archive.standby;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,19 +1,19 @@
 package io.tidemark.pipeline.archive.standby;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.catalog.log.Commits;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
-import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.log.Commits;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;

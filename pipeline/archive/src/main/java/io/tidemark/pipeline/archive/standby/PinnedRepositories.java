@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.archive.standby;
 
-import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.base.config.Configuration;
 import java.util.List;
 import java.util.regex.Pattern;
 

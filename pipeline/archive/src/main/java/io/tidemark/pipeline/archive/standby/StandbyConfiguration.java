@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive.standby;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.postgres.conninfo.HostAddress;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;

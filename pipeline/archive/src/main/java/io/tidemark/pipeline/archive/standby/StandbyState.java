@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive.standby;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import java.time.Instant;

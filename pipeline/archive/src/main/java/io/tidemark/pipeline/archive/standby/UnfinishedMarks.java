@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive.standby;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.stage.SmallFile;
+import io.tidemark.pipeline.repository.stage.SmallFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.backup.online;
 
 import io.tidemark.pipeline.backup.piece.Evidence;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

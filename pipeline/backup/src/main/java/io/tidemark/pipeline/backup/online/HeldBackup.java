@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.online;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.Patience;
 import io.tidemark.pipeline.postgres.PostgresConnection;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.stage.DigestStage;
-import io.tidemark.pipeline.stage.Spill;
+import io.tidemark.pipeline.repository.stage.DigestStage;
+import io.tidemark.pipeline.repository.stage.Spill;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import io.tidemark.pipeline.backup.server.ConfigurationSearch;
 import io.tidemark.pipeline.backup.server.FoundConfiguration;
 import io.tidemark.pipeline.backup.server.HostFiles;
 import io.tidemark.pipeline.backup.server.NeededFiles;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

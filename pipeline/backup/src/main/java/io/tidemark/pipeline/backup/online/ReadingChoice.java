@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.online;
 
 import io.tidemark.pipeline.backup.request.BackupResult.Reading;
-import io.tidemark.pipeline.config.BackupDefaults;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.BackupDefaults;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

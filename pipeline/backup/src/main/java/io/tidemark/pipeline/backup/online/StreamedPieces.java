@@ -3,13 +3,13 @@ package io.tidemark.pipeline.backup.online;
 import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.BaseBackupCommand;
 import io.tidemark.pipeline.postgres.BaseBackupMessage;
 import io.tidemark.pipeline.postgres.BaseBackupMessage.TablespaceEntry;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.backup.pack;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.backup.piece.FileProgress;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.pack;
 
-import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.base.failure.Detour;
 
 /** The data of an unchanged file cannot be read from the earlier backup that has it. The backup starts again as a full one. */
 public final class EarlierLost extends Detour {

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.pack;
 
-import io.tidemark.pipeline.stage.Spill;
+import io.tidemark.pipeline.repository.stage.Spill;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.pack;
 
 import io.tidemark.pipeline.backup.piece.Evidence;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.tidemark.pipeline.backup.parent;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import java.util.Optional;
 
 /**

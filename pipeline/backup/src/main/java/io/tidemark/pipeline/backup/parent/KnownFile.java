@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.backup.parent;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
-import io.tidemark.pipeline.catalog.manifest.PageList;
-import io.tidemark.pipeline.catalog.manifest.PageRun;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.Layout;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutChunk;
+import io.tidemark.pipeline.repository.catalog.manifest.PageList;
+import io.tidemark.pipeline.repository.catalog.manifest.PageRun;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;

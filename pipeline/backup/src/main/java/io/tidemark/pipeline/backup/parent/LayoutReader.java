@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.LayoutLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.pack.PackReader;
-import io.tidemark.pipeline.catalog.pack.ReadingTurns;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.Layout;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.pack.PackReader;
+import io.tidemark.pipeline.repository.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

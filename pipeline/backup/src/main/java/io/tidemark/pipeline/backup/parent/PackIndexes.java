@@ -3,12 +3,12 @@ package io.tidemark.pipeline.backup.parent;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
-import io.tidemark.pipeline.catalog.pack.PackIndex;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.repository.catalog.pack.PackIndex;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.sinks.StoreException;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

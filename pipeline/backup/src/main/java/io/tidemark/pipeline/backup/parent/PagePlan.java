@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutChunk;
 import java.util.List;
 
 /**

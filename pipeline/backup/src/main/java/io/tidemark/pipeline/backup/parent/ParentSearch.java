@@ -1,23 +1,23 @@
 package io.tidemark.pipeline.backup.parent;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.manifest.BackupFormat;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.manifest.ManifestReader;
-import io.tidemark.pipeline.catalog.sealed.OneListing;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupFormat;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.repository.catalog.sealed.OneListing;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Pack;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

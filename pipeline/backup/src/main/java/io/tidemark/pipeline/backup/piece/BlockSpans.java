@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.piece;
 
-import io.tidemark.pipeline.catalog.manifest.PageChecksums;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.catalog.manifest.PageChecksums;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.piece;
 
 import com.github.luben.zstd.Zstd;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**

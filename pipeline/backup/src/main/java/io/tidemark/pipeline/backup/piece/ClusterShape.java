@@ -2,7 +2,7 @@ package io.tidemark.pipeline.backup.piece;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.piece.FileProgress.Pages;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.PgControl;
 
 /**

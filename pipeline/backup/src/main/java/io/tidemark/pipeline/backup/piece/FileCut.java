@@ -2,7 +2,7 @@ package io.tidemark.pipeline.backup.piece;
 
 import io.tidemark.pipeline.backup.piece.Piece.Chunk;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.zip.CRC32C;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.piece;
 
-import io.tidemark.pipeline.catalog.manifest.FileMode;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Seen;
-import io.tidemark.pipeline.stage.tar.TarEntry;
+import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Seen;
+import io.tidemark.pipeline.repository.stage.tar.TarEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.piece;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.LinkTarget;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.LinkTarget;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import org.jspecify.annotations.Nullable;
 
 /** An entry of a data directory that belongs to the backup. */

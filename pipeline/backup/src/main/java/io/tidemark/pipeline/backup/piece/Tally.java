@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.piece;
 
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

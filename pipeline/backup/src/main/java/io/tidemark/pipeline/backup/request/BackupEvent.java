@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.backup.request;
 
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.event.Severity;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 
 /** Events that a backup reports. */

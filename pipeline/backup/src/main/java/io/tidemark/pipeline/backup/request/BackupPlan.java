@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.request;
 
 import io.tidemark.pipeline.backup.tde.TdeSummary;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Tablespace;
 import java.util.List;
 
 /**

@@ -2,12 +2,12 @@ package io.tidemark.pipeline.backup.request;
 
 import com.google.gson.annotations.SerializedName;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
-import io.tidemark.pipeline.config.BackupDefaults;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.config.BackupDefaults;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Footer;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.request;
 
-import io.tidemark.pipeline.catalog.manifest.BackupFormat;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupFormat;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.stage.Compress;
 import java.nio.file.Path;
 import java.util.List;
 

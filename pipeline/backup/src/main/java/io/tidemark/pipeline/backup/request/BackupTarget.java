@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.request;
 
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 
 /**
  * A repository that a backup goes to.

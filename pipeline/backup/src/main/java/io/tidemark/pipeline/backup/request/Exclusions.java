@@ -2,8 +2,8 @@ package io.tidemark.pipeline.backup.request;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

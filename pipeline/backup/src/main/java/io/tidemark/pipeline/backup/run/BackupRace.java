@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.backup.run;
 
 import io.tidemark.pipeline.backup.request.BackupParts;
-import io.tidemark.pipeline.catalog.expiry.Intent;
-import io.tidemark.pipeline.catalog.expiry.RunningBackups;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.failure.Busy;
+import io.tidemark.pipeline.base.failure.Busy;
+import io.tidemark.pipeline.repository.catalog.expiry.Intent;
+import io.tidemark.pipeline.repository.catalog.expiry.RunningBackups;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

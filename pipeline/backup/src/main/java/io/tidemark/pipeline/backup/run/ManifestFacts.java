@@ -2,12 +2,12 @@ package io.tidemark.pipeline.backup.run;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
-import io.tidemark.pipeline.catalog.heads.WholeCluster;
-import io.tidemark.pipeline.catalog.manifest.ManifestFrames;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.repository.catalog.heads.WholeCluster;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestFrames;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Footer;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 
 /** The metadata of a manifest, from which a reader learns about a backup without reading its list of files. */
 final class ManifestFacts {

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.run;
 
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.pipeline.control.Together.alongside;
-import static io.tidemark.pipeline.control.Together.together;
+import static io.tidemark.pipeline.base.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Together.alongside;
+import static io.tidemark.pipeline.base.control.Together.together;
 
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
@@ -12,8 +12,8 @@ import io.tidemark.pipeline.backup.parent.ReusedPacks;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.TargetSet;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import java.time.Instant;
 import java.util.List;
 import reactor.core.publisher.Flux;

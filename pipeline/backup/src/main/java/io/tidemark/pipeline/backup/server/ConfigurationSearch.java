@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.backup.server;
 
-import io.tidemark.pipeline.catalog.server.Includes;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Role;
-import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.Includes;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

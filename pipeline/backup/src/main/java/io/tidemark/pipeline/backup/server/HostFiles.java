@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.backup.server;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.manifest.FileMode;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
+import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.backup.server;
 
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.keys.tde.TdeDirectory;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
-import io.tidemark.pipeline.tde.TdeDirectory;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

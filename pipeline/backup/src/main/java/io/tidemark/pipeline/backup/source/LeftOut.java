@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import java.util.Set;
 import java.util.regex.Pattern;
 

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.backup.source;
 
 import io.tidemark.crypto.postgres.ForkNumber;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;

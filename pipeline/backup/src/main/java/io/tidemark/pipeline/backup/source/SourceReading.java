@@ -8,7 +8,7 @@ import io.tidemark.pipeline.backup.piece.FileStat;
 import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.piece.Piece.Chunk;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

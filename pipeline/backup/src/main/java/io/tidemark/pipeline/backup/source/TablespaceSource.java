@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.source;
 
 import io.tidemark.pipeline.backup.piece.FileStat;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

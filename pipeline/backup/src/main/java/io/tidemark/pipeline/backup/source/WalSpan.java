@@ -7,7 +7,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.tde.Encryption;
 import io.tidemark.pipeline.backup.tde.Opener;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;

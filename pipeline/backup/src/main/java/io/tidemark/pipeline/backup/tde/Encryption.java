@@ -5,8 +5,8 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.manifest.FileState;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
+import io.tidemark.pipeline.repository.catalog.manifest.FileState;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Capture;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,7 +8,7 @@ import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.backup.tde.Encryption.OfRelation;
 import io.tidemark.pipeline.backup.tde.Encryption.OfWal;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.tde;
 
-import io.tidemark.pipeline.config.TdeSettings;
-import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.base.config.TdeSettings;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

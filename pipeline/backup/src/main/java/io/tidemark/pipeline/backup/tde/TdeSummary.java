@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.backup.tde;
 
 import io.tidemark.crypto.postgres.ForkNumber;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.keys.tde.PrincipalKeyUse;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Capture;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.backup.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

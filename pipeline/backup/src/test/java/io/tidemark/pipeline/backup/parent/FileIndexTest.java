@@ -3,9 +3,9 @@ package io.tidemark.pipeline.backup.parent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

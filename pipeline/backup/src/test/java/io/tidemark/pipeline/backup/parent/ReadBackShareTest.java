@@ -2,8 +2,8 @@ package io.tidemark.pipeline.backup.parent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Pack;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

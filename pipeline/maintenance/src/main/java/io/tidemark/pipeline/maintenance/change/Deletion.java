@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.maintenance.change;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
-import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.ObjectName;

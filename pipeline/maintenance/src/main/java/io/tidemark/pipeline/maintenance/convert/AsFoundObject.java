@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.maintenance.convert;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.sinks.StoredObject;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;

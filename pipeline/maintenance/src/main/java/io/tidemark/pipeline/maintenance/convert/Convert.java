@@ -1,22 +1,22 @@
 package io.tidemark.pipeline.maintenance.convert;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitEach;
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitEach;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.EncryptedWalConversion;
 import io.tidemark.pipeline.archive.EncryptedWalConversion.Outcome;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.maintenance.change.Remarks;
-import io.tidemark.pipeline.stage.Compress;
-import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.Systems;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.stage.Compress;
 import java.time.Clock;
 import java.util.List;
 import reactor.core.publisher.Flux;

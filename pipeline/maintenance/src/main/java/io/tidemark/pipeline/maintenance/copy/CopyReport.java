@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.copy;
 
-import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.base.hint.Message;
 import java.util.List;
 
 /**

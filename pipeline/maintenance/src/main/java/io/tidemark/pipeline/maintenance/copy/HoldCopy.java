@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.maintenance.copy;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitEach;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitEach;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
-import io.tidemark.pipeline.catalog.expiry.HoldState;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.HoldChange;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.Holds;
+import io.tidemark.pipeline.repository.catalog.expiry.HoldState;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.layout.HoldChange;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;

@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.maintenance.copy;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitEach;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
-import io.tidemark.pipeline.catalog.CopyReceipt;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedCopy;
-import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.repository.catalog.CopyReceipt;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.SealedCopy;
 import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,21 +1,21 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.layout.TimelineMark;
-import io.tidemark.pipeline.catalog.needs.DatedBackup;
-import io.tidemark.pipeline.catalog.production.Production;
-import io.tidemark.pipeline.catalog.production.SystemLives;
-import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.repository.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.layout.TimelineMark;
+import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.repository.catalog.production.Production;
+import io.tidemark.pipeline.repository.catalog.production.SystemLives;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

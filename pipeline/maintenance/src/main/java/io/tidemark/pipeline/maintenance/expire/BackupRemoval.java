@@ -1,19 +1,19 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.expiry.RemovalDecision;
-import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Phase;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
-import io.tidemark.pipeline.catalog.expiry.Tombstone;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.retention.Objection;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalDecision;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalDecision.Verdict;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks.Phase;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks.Removal;
+import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

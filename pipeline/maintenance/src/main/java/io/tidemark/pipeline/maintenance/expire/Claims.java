@@ -1,23 +1,23 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.ClaimName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.catalog.text.JsonFields;
-import io.tidemark.pipeline.catalog.text.UtcTime;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.Systems;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ClaimName;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.catalog.text.JsonFields;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import java.nio.ByteBuffer;

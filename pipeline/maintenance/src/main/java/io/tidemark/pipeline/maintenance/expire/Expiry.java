@@ -1,19 +1,9 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
-import io.tidemark.pipeline.catalog.expiry.Tombstone;
-import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Reserve;
@@ -23,6 +13,16 @@ import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
 import io.tidemark.pipeline.maintenance.retention.Objection;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalDecision.Verdict;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.repository.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.State;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.maintenance.retention.Objection;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.json.Json;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

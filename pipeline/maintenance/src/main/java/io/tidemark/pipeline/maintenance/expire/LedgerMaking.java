@@ -2,8 +2,8 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
-import io.tidemark.pipeline.catalog.expiry.ExpiredWal.Range;
+import io.tidemark.pipeline.repository.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.repository.catalog.expiry.ExpiredWal.Range;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

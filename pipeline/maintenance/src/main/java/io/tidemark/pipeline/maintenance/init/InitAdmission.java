@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.maintenance.init;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.Systems;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Clock;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.init;
 
 import io.tidemark.crypto.keyset.Recipient;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.repository.json.Json;
 import java.time.Instant;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.maintenance.init;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.keyset.Generation;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.keys.GenerationStore;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RepositoryOrigin;
 import io.tidemark.pipeline.maintenance.init.InitReport.Outcome;
+import io.tidemark.pipeline.repository.catalog.RepositoryMarker;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.init;
 
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.sinks.ObjectStore;
 import reactor.core.publisher.Mono;
 

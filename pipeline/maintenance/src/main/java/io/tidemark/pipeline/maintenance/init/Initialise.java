@@ -1,17 +1,14 @@
 package io.tidemark.pipeline.maintenance.init;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.SealingKeyset;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.GenerationCopy;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.GenerationStore;
@@ -21,6 +18,9 @@ import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.maintenance.init.InitReport.Made;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.RepositoryMarker;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.sinks.ObjectStore;
 import java.security.SecureRandom;
 import java.time.Clock;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.maintenance.init;
 
-import io.tidemark.pipeline.config.HostFiles;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.host.MountedDirectories;
+import io.tidemark.pipeline.base.config.HostFiles;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.host.MountedDirectories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
-import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.repository.catalog.RepositoryMarker;
 import io.tidemark.sinks.ObjectStore;
 
 /** One repository whose keyset a command works on. */

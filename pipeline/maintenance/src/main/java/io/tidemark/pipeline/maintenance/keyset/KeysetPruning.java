@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import com.google.gson.annotations.SerializedName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.GenerationStore;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.OpenedKeyset;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

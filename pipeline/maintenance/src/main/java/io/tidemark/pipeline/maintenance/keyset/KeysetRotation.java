@@ -1,18 +1,17 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.crypto.keyset.SealingKeyset;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.failure.Busy;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.base.failure.Busy;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.GenerationCopy;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.GenerationStore;
@@ -21,6 +20,7 @@ import io.tidemark.pipeline.keys.OpenedKeyset;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport.Outcome;
+import io.tidemark.pipeline.repository.catalog.RepositoryMarker;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.Recipient;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.OpenedKeyset;
+import io.tidemark.pipeline.repository.catalog.RepositoryMarker;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.util.Locale;
 
 /**

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.keys.RecipientChoice;

@@ -4,9 +4,9 @@ import io.tidemark.crypto.KeyAccess;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.stage.SmallFile;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.repository.stage.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -39,7 +39,7 @@ public final class RecoveryKeyPair {
      * Generates a key and writes {@code file} and {@code file.pub} durably.
      *
      * @param passphrase encrypts the private half (PBES2); null for no encryption; lent: the caller wipes it
-     * @throws io.tidemark.pipeline.failure.UsageError if the passphrase has characters that are invisible on paper
+     * @throws io.tidemark.pipeline.base.failure.UsageError if the passphrase has characters that are invisible on paper
      */
     public Mono<Made> make(Path file, char @Nullable [] passphrase) {
         return Mono.fromCallable(() -> {

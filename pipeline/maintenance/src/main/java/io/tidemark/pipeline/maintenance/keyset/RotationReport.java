@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
 import io.tidemark.crypto.keyset.Recipient;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.repository.json.Json;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.reencrypt;
 
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.LinkedHashMap;

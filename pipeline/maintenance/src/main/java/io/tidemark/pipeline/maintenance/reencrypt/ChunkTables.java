@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.maintenance.reencrypt;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
-import io.tidemark.pipeline.catalog.manifest.PackIndexLine;
-import io.tidemark.pipeline.catalog.pack.PackIndex;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.repository.catalog.manifest.PackIndexLine;
+import io.tidemark.pipeline.repository.catalog.pack.PackIndex;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.sinks.ObjectName;
 import java.nio.LongBuffer;
 import java.util.Base64;

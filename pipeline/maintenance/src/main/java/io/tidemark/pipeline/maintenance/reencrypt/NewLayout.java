@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.maintenance.reencrypt;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
-import io.tidemark.pipeline.catalog.manifest.LayoutLine;
-import io.tidemark.pipeline.catalog.manifest.PageList;
-import io.tidemark.pipeline.catalog.manifest.PageRun;
+import io.tidemark.pipeline.repository.catalog.manifest.Layout;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutChunk;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutLine;
+import io.tidemark.pipeline.repository.catalog.manifest.PageList;
+import io.tidemark.pipeline.repository.catalog.manifest.PageRun;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.maintenance.reencrypt;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.maintenance.expire.Claims;
 import io.tidemark.pipeline.maintenance.retention.RepositoryLoss;
+import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.List;

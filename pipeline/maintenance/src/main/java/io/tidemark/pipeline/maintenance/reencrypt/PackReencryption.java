@@ -1,19 +1,19 @@
 package io.tidemark.pipeline.maintenance.reencrypt;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.LayoutLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
-import io.tidemark.pipeline.catalog.manifest.PackIndexLine;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.sealed.SealedBody;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.stage.ContentDigest;
-import io.tidemark.pipeline.stage.DigestStage;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.repository.catalog.manifest.PackIndexLine;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.repository.stage.ContentDigest;
+import io.tidemark.pipeline.repository.stage.DigestStage;
 import io.tidemark.sinks.ObjectName;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.maintenance.reencrypt;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.Forms;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.sealed.PutReceipt;
-import io.tidemark.pipeline.catalog.sealed.SealedBody;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.Forms;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.sealed.PutReceipt;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.sinks.ObjectName;
 import java.time.Clock;
 import java.util.ArrayList;

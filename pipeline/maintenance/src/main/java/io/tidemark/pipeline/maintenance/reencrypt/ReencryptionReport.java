@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.maintenance.reencrypt;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.maintenance.init.InitReport;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

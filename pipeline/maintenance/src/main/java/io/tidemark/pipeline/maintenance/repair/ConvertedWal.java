@@ -1,23 +1,23 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.EncryptedWalConversion;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.text.UtcTime;
-import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Remarks;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.convert.AsFoundObject;
-import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.Systems;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;

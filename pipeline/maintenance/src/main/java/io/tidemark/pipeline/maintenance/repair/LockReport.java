@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
 import com.google.gson.annotations.SerializedName;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.repository.json.Json;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.repository.catalog.Repository;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.retention;
 
-import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Verdict;
+import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.tidemark.pipeline.maintenance.retention;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.needs.DatedBackup;
-import io.tidemark.pipeline.catalog.needs.KnownTimeline;
-import io.tidemark.pipeline.catalog.needs.SystemTimeline;
-import io.tidemark.pipeline.catalog.needs.WalStretch;
-import io.tidemark.pipeline.catalog.needs.WindowNeeds;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.repository.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.repository.catalog.needs.SystemTimeline;
+import io.tidemark.pipeline.repository.catalog.needs.WalStretch;
+import io.tidemark.pipeline.repository.catalog.needs.WindowNeeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

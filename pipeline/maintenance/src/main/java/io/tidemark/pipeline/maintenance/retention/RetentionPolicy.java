@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.maintenance.retention;
 
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.needs.DatedBackup;
-import io.tidemark.pipeline.catalog.needs.KnownTimeline;
-import io.tidemark.pipeline.catalog.needs.SystemTimeline;
-import io.tidemark.pipeline.catalog.needs.WalStretch;
-import io.tidemark.pipeline.catalog.needs.WindowNeeds;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.config.RetentionRules;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.config.RetentionRules;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.repository.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.repository.catalog.needs.SystemTimeline;
+import io.tidemark.pipeline.repository.catalog.needs.WalStretch;
+import io.tidemark.pipeline.repository.catalog.needs.WindowNeeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -2,16 +2,16 @@ package io.tidemark.pipeline.maintenance.retention;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.needs.DatedBackup;
-import io.tidemark.pipeline.catalog.needs.KnownTimeline;
-import io.tidemark.pipeline.catalog.needs.SystemTimeline;
-import io.tidemark.pipeline.catalog.needs.WalStretch;
-import io.tidemark.pipeline.catalog.needs.WindowNeeds;
-import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
-import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.repository.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.repository.catalog.needs.SystemTimeline;
+import io.tidemark.pipeline.repository.catalog.needs.WalStretch;
+import io.tidemark.pipeline.repository.catalog.needs.WindowNeeds;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.retention;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import java.util.Set;
 
 /**

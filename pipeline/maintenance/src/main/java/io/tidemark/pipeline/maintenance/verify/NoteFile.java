@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

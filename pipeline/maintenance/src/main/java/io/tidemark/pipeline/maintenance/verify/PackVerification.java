@@ -1,22 +1,22 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.pack.PackListing;
-import io.tidemark.pipeline.catalog.pack.PackReader;
-import io.tidemark.pipeline.catalog.pack.ReadingTurns;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.maintenance.verify.NeededChunks.Claim;
-import io.tidemark.pipeline.stage.Expand;
+import io.tidemark.pipeline.repository.catalog.damage.Damage;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.pack.PackListing;
+import io.tidemark.pipeline.repository.catalog.pack.PackReader;
+import io.tidemark.pipeline.repository.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.stage.Expand;
 import io.tidemark.sinks.ByteRange;
 import java.nio.ByteBuffer;
 import java.time.Clock;

@@ -1,20 +1,20 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.StreamPiece;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.catalog.segments.StreamedSegments;
-import io.tidemark.pipeline.catalog.spans.StreamedWal;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.repository.catalog.damage.Damage;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.sinks.ObjectName;
 import java.time.Clock;
 import java.util.List;

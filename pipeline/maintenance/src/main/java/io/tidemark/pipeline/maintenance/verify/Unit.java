@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.failure.ForeignObject;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.base.failure.ForeignObject;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.repository.catalog.damage.Damage;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.sinks.ObjectName;
 import java.util.List;
 import java.util.function.Predicate;

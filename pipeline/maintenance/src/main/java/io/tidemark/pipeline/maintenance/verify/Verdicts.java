@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.damage.DamageRecords;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.repository.catalog.damage.Damage;
+import io.tidemark.pipeline.repository.catalog.damage.DamageRecords;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.sinks.StoreException;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import io.tidemark.pipeline.catalog.damage.KnownDamage;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.inspect.gaps.LostPeriod;
+import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.search.gaps.LostPeriod;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

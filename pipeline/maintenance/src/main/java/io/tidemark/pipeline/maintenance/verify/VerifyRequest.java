@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.maintenance.copy.Share;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

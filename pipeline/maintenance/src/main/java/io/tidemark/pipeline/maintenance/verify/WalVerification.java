@@ -1,20 +1,20 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.NotInThisVersion;
-import io.tidemark.pipeline.stage.Buffers;
-import io.tidemark.pipeline.wal.WalEnd;
-import io.tidemark.pipeline.wal.WalReader;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.postgres.wal.WalEnd;
+import io.tidemark.pipeline.postgres.wal.WalReader;
+import io.tidemark.pipeline.repository.catalog.damage.Damage;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

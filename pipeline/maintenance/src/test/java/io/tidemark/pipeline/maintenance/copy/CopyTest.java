@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.layout.TimelineMark;
-import io.tidemark.pipeline.check.store.Fixture;
-import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
-import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.Systems;
+import io.tidemark.pipeline.repository.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.TimelineMark;
+import io.tidemark.pipeline.repository.stage.Compress;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
@@ -34,13 +34,13 @@ import reactor.core.scheduler.Schedulers;
 
 /** Copies one repository to another, also when objects of either are damaged or missing. */
 final class CopyTest {
-    private static final String PACK =
-            ObjectNames.pack(Fixture.SYSTEM, Fixture.LABEL, 1).value();
-    private static final String MANIFEST =
-            ObjectNames.manifest(Fixture.SYSTEM, Fixture.LABEL).value();
+    private static final String PACK = ObjectNames.pack(RepositoryFixture.SYSTEM, RepositoryFixture.LABEL, 1)
+            .value();
+    private static final String MANIFEST = ObjectNames.manifest(RepositoryFixture.SYSTEM, RepositoryFixture.LABEL)
+            .value();
     private static final StoreUnavailable DOWN = new StoreUnavailable("down", null);
 
-    private final Fixture fixture = new Fixture();
+    private final RepositoryFixture fixture = new RepositoryFixture();
     /** A second repository with the marker and the keyset of the first, as {@code init} creates it. */
     private final MemoryStore target = fixture.copy("/b/prod");
 
@@ -55,7 +55,7 @@ final class CopyTest {
         CopyReport report = copy(fixture.store, target);
 
         assertThat(report.problems()).isEmpty();
-        assertThat(report.backups()).containsExactly(Fixture.LABEL.value());
+        assertThat(report.backups()).containsExactly(RepositoryFixture.LABEL.value());
         assertThat(report.objects()).isEqualTo(6);
         assertSameObjects();
         assertThat(copy(fixture.store, target).objects()).isZero();
@@ -63,7 +63,7 @@ final class CopyTest {
 
     @Test
     void markOfAnAbandonedTimeline_isCopied() {
-        ObjectName mark = new TimelineMark(Fixture.SYSTEM, TimelineId.of(2), 1).objectName();
+        ObjectName mark = new TimelineMark(RepositoryFixture.SYSTEM, TimelineId.of(2), 1).objectName();
         fixture.put(mark, "abandoned", new byte[] {1});
 
         assertThat(copy(fixture.store, target).problems()).isEmpty();
@@ -75,8 +75,8 @@ final class CopyTest {
         for (int day = 0; day < 2; day++) {
             Systems.admit(
                             open(fixture.store),
-                            Fixture.SYSTEM,
-                            Fixture.CLOCK.instant().plus(Duration.ofDays(day)),
+                            RepositoryFixture.SYSTEM,
+                            RepositoryFixture.CLOCK.instant().plus(Duration.ofDays(day)),
                             "test",
                             Schedulers.immediate())
                     .block(Duration.ofSeconds(30));
@@ -95,7 +95,12 @@ final class CopyTest {
 
     @Test
     void decisionThatTheTargetRefuses_isNamed() {
-        Systems.admit(open(fixture.store), Fixture.SYSTEM, Fixture.CLOCK.instant(), "test", Schedulers.immediate())
+        Systems.admit(
+                        open(fixture.store),
+                        RepositoryFixture.SYSTEM,
+                        RepositoryFixture.CLOCK.instant(),
+                        "test",
+                        Schedulers.immediate())
                 .block(Duration.ofSeconds(30));
         Fault refusal = Fault.put().named(Systems.ADMISSIONS).nth(1).fails(new AccessRefused("403", null));
 
@@ -112,10 +117,10 @@ final class CopyTest {
     void expiredWal_isNotCopied_unlessABackupNeedsIt() {
         ExpiredWal expired = new ExpiredWal(
                 1,
-                Fixture.CLOCK.instant(),
-                List.of(new ExpiredWal.Range(Fixture.segment(1), Fixture.segment(2), null)));
-        String list = ObjectNames.expiredWal(Fixture.SYSTEM, 1).value();
-        fixture.put(ObjectNames.expiredWal(Fixture.SYSTEM, 1), "expired", expired.write());
+                RepositoryFixture.CLOCK.instant(),
+                List.of(new ExpiredWal.Range(RepositoryFixture.segment(1), RepositoryFixture.segment(2), null)));
+        String list = ObjectNames.expiredWal(RepositoryFixture.SYSTEM, 1).value();
+        fixture.put(ObjectNames.expiredWal(RepositoryFixture.SYSTEM, 1), "expired", expired.write());
         target.plant(list, fixture.store.content(list));
         fixture.store.uproot(list);
 
@@ -124,9 +129,10 @@ final class CopyTest {
         assertThat(target.names())
                 .contains(
                         MANIFEST,
-                        ObjectNames.segment(Fixture.SYSTEM, Fixture.segment(2)).value())
-                .doesNotContain(
-                        ObjectNames.segment(Fixture.SYSTEM, Fixture.segment(1)).value());
+                        ObjectNames.segment(RepositoryFixture.SYSTEM, RepositoryFixture.segment(2))
+                                .value())
+                .doesNotContain(ObjectNames.segment(RepositoryFixture.SYSTEM, RepositoryFixture.segment(1))
+                        .value());
     }
 
     @Test
@@ -136,7 +142,7 @@ final class CopyTest {
         CopyReport plan = copying().plan(open(fixture.store), open(target), Share.WHOLE);
 
         assertThat(plan.objects()).isEqualTo(6);
-        assertThat(plan.backups()).containsExactly(Fixture.LABEL.value());
+        assertThat(plan.backups()).containsExactly(RepositoryFixture.LABEL.value());
         assertThat(target.names()).isEqualTo(before);
     }
 
@@ -145,7 +151,7 @@ final class CopyTest {
         for (int put = 1; put <= 7; put++) {
             MemoryStore filled = fixture.copy("/c/prod");
             List.copyOf(filled.names()).stream()
-                    .filter(name -> name.startsWith(Fixture.SYSTEM.toString()))
+                    .filter(name -> name.startsWith(RepositoryFixture.SYSTEM.toString()))
                     .forEach(filled::uproot);
             ObjectStore failing = FaultyStore.of(filled, Fault.put().from(put).fails(DOWN));
 
@@ -161,7 +167,8 @@ final class CopyTest {
 
     @Test
     void damagedObject_isReported_andTheOthersAreCopied() {
-        String segment = ObjectNames.segment(Fixture.SYSTEM, Fixture.segment(4)).value();
+        String segment = ObjectNames.segment(RepositoryFixture.SYSTEM, RepositoryFixture.segment(4))
+                .value();
         byte[] damaged = fixture.store.content(segment);
         damaged[damaged.length - 1] ^= 1;
         fixture.store.plant(segment, damaged);
@@ -186,8 +193,8 @@ final class CopyTest {
 
     @Test
     void aBackupWhoseWalIsMissing_isNotPublished() {
-        fixture.store.uproot(
-                ObjectNames.segment(Fixture.SYSTEM, Fixture.segment(3)).value());
+        fixture.store.uproot(ObjectNames.segment(RepositoryFixture.SYSTEM, RepositoryFixture.segment(3))
+                .value());
 
         CopyReport report = copy(fixture.store, target);
 
@@ -197,7 +204,8 @@ final class CopyTest {
 
     @Test
     void otherContentUnderTheSameName_isAConflict_andIsNotOverwritten() {
-        String segment = ObjectNames.segment(Fixture.SYSTEM, Fixture.segment(4)).value();
+        String segment = ObjectNames.segment(RepositoryFixture.SYSTEM, RepositoryFixture.segment(4))
+                .value();
         byte[] rival = {1, 2, 3};
         target.plant(segment, rival);
 
@@ -231,7 +239,7 @@ final class CopyTest {
 
     @Test
     void intentsOfRunningBackups_areNotCopied() {
-        String running = Fixture.SYSTEM + "/backup/20261127T030000Z-0a0b0c/";
+        String running = RepositoryFixture.SYSTEM + "/backup/20261127T030000Z-0a0b0c/";
         fixture.store.plant(running + "intent/00000001", new byte[100]);
         fixture.store.plant(running + "pack/01/00000001", new byte[100]);
 
@@ -244,7 +252,7 @@ final class CopyTest {
 
     @Test
     void aRepositoryOfAnotherCluster_isRefused() {
-        Fixture other = new Fixture();
+        RepositoryFixture other = new RepositoryFixture();
 
         Repository theirs = now(new RepositoryAccess(other.access(), Schedulers.immediate())
                 .open("b", Requirement.REQUIRED, other.store));
@@ -257,7 +265,7 @@ final class CopyTest {
      */
     @Test
     void interruptedCopyOfWal_leavesNoGap() {
-        List<String> prefixes = List.of(ObjectNames.walPrefix(Fixture.SYSTEM));
+        List<String> prefixes = List.of(ObjectNames.walPrefix(RepositoryFixture.SYSTEM));
         List<String> wal = fixture.store.names().stream()
                 .filter(name -> name.contains("/wal/"))
                 .toList();
@@ -265,18 +273,18 @@ final class CopyTest {
         for (int put = 1; put <= wal.size(); put++) {
             MemoryStore filled = fixture.copy("/c/prod");
             List.copyOf(filled.names()).stream()
-                    .filter(name -> name.startsWith(Fixture.SYSTEM.toString()))
+                    .filter(name -> name.startsWith(RepositoryFixture.SYSTEM.toString()))
                     .forEach(filled::uproot);
             ObjectStore failing =
                     FaultyStore.of(filled, Fault.put().named("/wal/").nth(put).fails(DOWN));
 
-            assertThatThrownBy(
-                            () -> now(copying().runWal(open(fixture.store), open(failing), Fixture.SYSTEM, prefixes)))
+            assertThatThrownBy(() -> now(
+                            copying().runWal(open(fixture.store), open(failing), RepositoryFixture.SYSTEM, prefixes)))
                     .isSameAs(DOWN);
             assertThat(filled.names().stream().filter(name -> name.contains("/wal/")))
                     .containsExactlyElementsOf(wal.subList(0, put - 1));
 
-            now(copying().runWal(open(fixture.store), open(filled), Fixture.SYSTEM, prefixes));
+            now(copying().runWal(open(fixture.store), open(filled), RepositoryFixture.SYSTEM, prefixes));
             assertThat(filled.names()).containsAll(wal).doesNotContain(MANIFEST, PACK);
         }
     }
@@ -293,7 +301,8 @@ final class CopyTest {
 
     private Copy copying() {
         return new Copy(
-                fixture.access(), new MarkWriter(new Compress(1, Schedulers.immediate()), "test", Fixture.CLOCK));
+                fixture.access(),
+                new MarkWriter(new Compress(1, Schedulers.immediate()), "test", RepositoryFixture.CLOCK));
     }
 
     private Repository open(ObjectStore store) {

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.ClaimName;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ClaimName;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectName;

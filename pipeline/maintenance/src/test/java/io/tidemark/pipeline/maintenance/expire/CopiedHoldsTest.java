@@ -2,13 +2,13 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

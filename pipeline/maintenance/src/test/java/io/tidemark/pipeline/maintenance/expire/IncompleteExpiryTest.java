@@ -2,10 +2,10 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.maintenance.init;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

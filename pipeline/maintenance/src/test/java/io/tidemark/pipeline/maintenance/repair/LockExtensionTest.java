@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.expiry.Tombstone;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.check.store.Fixture;
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
+import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectName;
@@ -29,12 +29,12 @@ import reactor.core.scheduler.Schedulers;
 @Tag("slow")
 final class LockExtensionTest {
     private static final Duration MONTH = Duration.ofDays(30);
-    private static final String PACK =
-            ObjectNames.pack(Fixture.SYSTEM, Fixture.LABEL, 1).value();
-    private static final String MANIFEST =
-            ObjectNames.manifest(Fixture.SYSTEM, Fixture.LABEL).value();
+    private static final String PACK = ObjectNames.pack(RepositoryFixture.SYSTEM, RepositoryFixture.LABEL, 1)
+            .value();
+    private static final String MANIFEST = ObjectNames.manifest(RepositoryFixture.SYSTEM, RepositoryFixture.LABEL)
+            .value();
 
-    private final Fixture fixture = new Fixture();
+    private final RepositoryFixture fixture = new RepositoryFixture();
 
     @Test
     void everythingThatAKeptBackupNeeds_isLockedForTheWholeTime() {
@@ -47,7 +47,8 @@ final class LockExtensionTest {
         assertThat(store.locks.keySet())
                 .containsExactlyInAnyOrder(
                         "tidemark.json", "keys/00000001.json", PACK, MANIFEST, segment(2), segment(3), segment(4));
-        assertThat(store.locks.values()).containsOnly(Fixture.CLOCK.instant().plus(MONTH));
+        assertThat(store.locks.values())
+                .containsOnly(RepositoryFixture.CLOCK.instant().plus(MONTH));
         assertThat(report.extended()).isEqualTo(7);
         assertThat(report.refusedCount()).isZero();
     }
@@ -60,7 +61,7 @@ final class LockExtensionTest {
         List<String> needed = List.of(
                 segment(2) + ".00000028.backup",
                 segment(4) + ".partial.0123456789abcdef",
-                ObjectNames.history(Fixture.SYSTEM, TimelineId.of(2)).value());
+                ObjectNames.history(RepositoryFixture.SYSTEM, TimelineId.of(2)).value());
         old.forEach(name -> fixture.put(ObjectName.of(name), "wal", new byte[] {1}));
         needed.forEach(name -> fixture.put(ObjectName.of(name), "wal", new byte[] {1}));
         LockingStore store = new LockingStore(fixture.store, MONTH);
@@ -74,9 +75,12 @@ final class LockExtensionTest {
     void aBackupThatIsBeingRemoved_isLockedNoLonger() {
         fixture.segments(1, 4);
         fixture.backup();
-        Instant now = Fixture.CLOCK.instant();
-        Tombstone tombstone = new Tombstone(Fixture.LABEL, 1, now, now.plus(MONTH), "a test");
-        fixture.put(ObjectNames.tombstone(Fixture.SYSTEM, Fixture.LABEL, 1), "tombstone", tombstone.write());
+        Instant now = RepositoryFixture.CLOCK.instant();
+        Tombstone tombstone = new Tombstone(RepositoryFixture.LABEL, 1, now, now.plus(MONTH), "a test");
+        fixture.put(
+                ObjectNames.tombstone(RepositoryFixture.SYSTEM, RepositoryFixture.LABEL, 1),
+                "tombstone",
+                tombstone.write());
         LockingStore store = new LockingStore(fixture.store, MONTH);
 
         extend(store);
@@ -115,13 +119,14 @@ final class LockExtensionTest {
     }
 
     private static String segment(int number) {
-        return ObjectNames.segment(Fixture.SYSTEM, Fixture.segment(number)).value();
+        return ObjectNames.segment(RepositoryFixture.SYSTEM, RepositoryFixture.segment(number))
+                .value();
     }
 
     private LockReport extend(ObjectStore store) {
         Mono<LockReport> extended = new RepositoryAccess(fixture.access(), Schedulers.immediate())
                 .open("a", Requirement.REQUIRED, store)
-                .flatMap(opened -> sequential(() -> LockExtension.run(opened, Fixture.CLOCK)));
+                .flatMap(opened -> sequential(() -> LockExtension.run(opened, RepositoryFixture.CLOCK)));
         return Objects.requireNonNull(extended.block(Duration.ofSeconds(30)));
     }
 

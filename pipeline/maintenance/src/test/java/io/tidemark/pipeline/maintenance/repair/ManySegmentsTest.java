@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.check.store.Fixture;
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectName;
@@ -39,7 +39,7 @@ final class ManySegmentsTest {
     private static final Duration RETENTION = Duration.ofDays(28);
     private static final Instant NOW = Instant.parse("2026-11-27T02:00:00Z");
 
-    private final Fixture fixture = new Fixture();
+    private final RepositoryFixture fixture = new RepositoryFixture();
     private final CountingBucket bucket = new CountingBucket(fixture.store);
 
     @Test
@@ -88,7 +88,7 @@ final class ManySegmentsTest {
                         .open("a", Requirement.REQUIRED, bucket)),
                 RunMode.APPLY);
 
-        deletion.delete(bucket.list(ObjectNames.walPrefix(Fixture.SYSTEM)));
+        deletion.delete(bucket.list(ObjectNames.walPrefix(RepositoryFixture.SYSTEM)));
 
         assertThat(bucket.requests).isEqualTo(SEGMENTS / 1000 + 1000);
         assertThat(deletion.objects()).isEqualTo(SEGMENTS - 1);
@@ -96,7 +96,7 @@ final class ManySegmentsTest {
                 .singleElement()
                 .asString()
                 .startsWith(names.get(4321).value());
-        assertThat(awaitList(bucket.list(ObjectNames.walPrefix(Fixture.SYSTEM))))
+        assertThat(awaitList(bucket.list(ObjectNames.walPrefix(RepositoryFixture.SYSTEM))))
                 .hasSize(1);
     }
 
@@ -107,7 +107,7 @@ final class ManySegmentsTest {
     private static List<ObjectName> names(int count) {
         return IntStream.range(0, count)
                 .mapToObj(number -> ObjectNames.segment(
-                        Fixture.SYSTEM,
+                        RepositoryFixture.SYSTEM,
                         WalSegmentName.parse(
                                 String.format(Locale.ROOT, "00000001%08X%08X", number / 256, number % 256))))
                 .toList();

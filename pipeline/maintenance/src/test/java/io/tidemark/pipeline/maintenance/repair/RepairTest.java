@@ -2,18 +2,18 @@ package io.tidemark.pipeline.maintenance.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.expiry.Intent;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.Node;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.check.store.Fixture;
-import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
-import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.expiry.Intent;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.Node;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.repository.stage.Compress;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.Leftover;
@@ -41,13 +41,14 @@ import reactor.core.scheduler.Schedulers;
 final class RepairTest {
     private static final BackupLabel LATE = new BackupLabel("20261127T030000Z-0a0b0c");
     private static final Instant BEGUN = Instant.parse("2026-11-27T03:00:00Z");
-    private static final String PACK = ObjectNames.pack(Fixture.SYSTEM, LATE, 1).value();
+    private static final String PACK =
+            ObjectNames.pack(RepositoryFixture.SYSTEM, LATE, 1).value();
     private static final String INTENT =
-            ObjectNames.intent(Fixture.SYSTEM, LATE, 1).value();
+            ObjectNames.intent(RepositoryFixture.SYSTEM, LATE, 1).value();
     private static final String MANIFEST =
-            ObjectNames.manifest(Fixture.SYSTEM, LATE).value();
+            ObjectNames.manifest(RepositoryFixture.SYSTEM, LATE).value();
 
-    private final Fixture fixture = new Fixture();
+    private final RepositoryFixture fixture = new RepositoryFixture();
 
     @BeforeEach
     void aWholeBackupAndAnInterruptedOne() {
@@ -55,8 +56,8 @@ final class RepairTest {
         fixture.backup();
         Intent intent = new Intent(
                 LATE, 1, BackupKind.FULL, null, new Node("db1"), BEGUN, BEGUN.plus(Duration.ofHours(6)), null);
-        fixture.put(ObjectNames.intent(Fixture.SYSTEM, LATE, 1), "intent", intent.write());
-        fixture.put(ObjectNames.pack(Fixture.SYSTEM, LATE, 1), "pack", new byte[] {1, 2, 3});
+        fixture.put(ObjectNames.intent(RepositoryFixture.SYSTEM, LATE, 1), "intent", intent.write());
+        fixture.put(ObjectNames.pack(RepositoryFixture.SYSTEM, LATE, 1), "pack", new byte[] {1, 2, 3});
     }
 
     @Test
@@ -99,7 +100,7 @@ final class RepairTest {
         ObjectStore meddled = new MeddlingStore(
                 fixture.store,
                 "manifest",
-                () -> fixture.put(ObjectNames.manifest(Fixture.SYSTEM, LATE), "manifest", new byte[] {1}));
+                () -> fixture.put(ObjectNames.manifest(RepositoryFixture.SYSTEM, LATE), "manifest", new byte[] {1}));
 
         RepairReport report = repair(meddled, Duration.ofHours(7), RunMode.APPLY);
 
@@ -144,7 +145,7 @@ final class RepairTest {
     /** MinIO lists an unfinished upload only if the request names its whole key. */
     @Test
     void unfinishedUploadsOfPacks_areFoundByTheirNames() {
-        ObjectName onItsWay = ObjectNames.pack(Fixture.SYSTEM, LATE, 2);
+        ObjectName onItsWay = ObjectNames.pack(RepositoryFixture.SYSTEM, LATE, 2);
         LeavingStore leaving = new LeavingStore(fixture.store) {
             @Override
             public Flux<Leftover> leftovers(ObjectName name) {

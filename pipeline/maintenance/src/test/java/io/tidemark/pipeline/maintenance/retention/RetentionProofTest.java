@@ -2,10 +2,10 @@ package io.tidemark.pipeline.maintenance.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.needs.DatedBackup;
-import io.tidemark.pipeline.config.RetentionRules;
+import io.tidemark.pipeline.base.config.RetentionRules;
 import io.tidemark.pipeline.maintenance.retention.DrawnCatalog.Segment;
 import io.tidemark.pipeline.maintenance.retention.DrawnCatalog.Taken;
+import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

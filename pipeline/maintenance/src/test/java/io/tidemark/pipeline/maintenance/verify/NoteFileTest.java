@@ -3,7 +3,7 @@ package io.tidemark.pipeline.maintenance.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.StoreFailed;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

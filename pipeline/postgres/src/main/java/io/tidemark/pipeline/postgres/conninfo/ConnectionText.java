@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
-import io.tidemark.pipeline.config.StrayCharacter;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.StrayCharacter;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
 import io.tidemark.kmip.tls.TlsFiles;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.host.EnumWord;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.EnumWord;
 
 /** How a TCP connection is protected. */
 public enum SslMode {

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;

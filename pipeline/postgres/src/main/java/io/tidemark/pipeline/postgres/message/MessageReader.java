@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres.message;
 
 import io.netty.buffer.ByteBuf;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

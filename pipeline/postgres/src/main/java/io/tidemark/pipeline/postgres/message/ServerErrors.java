@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres.message;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres.pgwal;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres.startup;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.conninfo.AuthenticationRules.ChannelBinding;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres.startup;
 
-import io.tidemark.pipeline.config.StrayCharacter;
+import io.tidemark.pipeline.base.config.StrayCharacter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

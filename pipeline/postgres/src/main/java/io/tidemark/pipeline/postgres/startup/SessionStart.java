@@ -2,7 +2,7 @@ package io.tidemark.pipeline.postgres.startup;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;
 import io.tidemark.pipeline.postgres.wire.Wire;

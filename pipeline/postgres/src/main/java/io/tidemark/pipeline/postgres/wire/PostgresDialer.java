@@ -12,7 +12,7 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Promise;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.conninfo.KeepAlive;
 import io.tidemark.pipeline.postgres.message.BackendMessage.BackendKeyData;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;

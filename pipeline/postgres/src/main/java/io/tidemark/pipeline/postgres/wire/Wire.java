@@ -26,7 +26,7 @@ public final class Wire {
      * Sends a request and returns the messages that answer it. Each subscription sends the request again; it fails while
      * another exchange is running. Messages arrive in order, on the event loop; those with bytes are given to the subscriber.
      * Data are read from the socket only when asked for. Completes with ReadyForQuery. Fails with {@link
-     * io.tidemark.pipeline.failure.PostgresFailed} after an error of the server, silence, a lost connection or an invalid
+     * io.tidemark.pipeline.base.failure.PostgresFailed} after an error of the server, silence, a lost connection or an invalid
      * message. Cancelling before the end sends a CancelRequest and closes the connection.
      *
      * @param attempted what is tried, for messages

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.archiving;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static io.tidemark.pipeline.control.Await.within;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.within;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.hint.Message;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.sinks.ObjectName;

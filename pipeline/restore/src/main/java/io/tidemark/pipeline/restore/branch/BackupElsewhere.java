@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.branch;
 
-import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.base.failure.Detour;
 
 /**
  * Says that the chosen backup was made on another branch of the WAL than the one that is restored. {@code RestorePlanner} then

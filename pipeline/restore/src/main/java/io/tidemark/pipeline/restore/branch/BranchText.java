@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.branch;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.branch.WalBranches.Branch;
 import io.tidemark.pipeline.restore.branch.WalBranches.Piece;
 import java.time.Instant;

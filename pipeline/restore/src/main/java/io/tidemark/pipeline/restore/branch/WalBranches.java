@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.branch;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.history.StoredContent;
 import io.tidemark.pipeline.restore.request.BranchName;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.config;
 
-import io.tidemark.pipeline.catalog.server.Includes;
-import io.tidemark.pipeline.catalog.server.Includes.Include;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Role;
+import io.tidemark.pipeline.repository.catalog.server.Includes;
+import io.tidemark.pipeline.repository.catalog.server.Includes.Include;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ConfigChoice;
 import io.tidemark.pipeline.restore.request.Destination;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.config;
 
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.file.Path;

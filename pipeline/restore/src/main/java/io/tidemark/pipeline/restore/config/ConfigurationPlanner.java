@@ -2,16 +2,16 @@ package io.tidemark.pipeline.restore.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.manifest.FileMode;
-import io.tidemark.pipeline.catalog.server.Includes;
-import io.tidemark.pipeline.catalog.server.Includes.Include;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Role;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
+import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
+import io.tidemark.pipeline.repository.catalog.server.Includes;
+import io.tidemark.pipeline.repository.catalog.server.Includes.Include;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.ServerSetting;

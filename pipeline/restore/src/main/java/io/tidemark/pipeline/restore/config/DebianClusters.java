@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.config;
 
-import io.tidemark.pipeline.catalog.manifest.FileMode;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Role;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.net.InetAddress;

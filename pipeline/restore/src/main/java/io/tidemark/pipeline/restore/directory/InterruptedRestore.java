@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

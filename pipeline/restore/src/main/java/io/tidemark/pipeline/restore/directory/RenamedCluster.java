@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.host.MountedDirectories;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.host.MountedDirectories;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;

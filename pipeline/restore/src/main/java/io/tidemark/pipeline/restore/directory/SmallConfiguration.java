@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;

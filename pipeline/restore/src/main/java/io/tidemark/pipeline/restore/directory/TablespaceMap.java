@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;

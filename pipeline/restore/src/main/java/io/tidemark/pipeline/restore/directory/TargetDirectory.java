@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.hint.ShownCommand;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.postgres.ServerUnit;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.request.Destination;

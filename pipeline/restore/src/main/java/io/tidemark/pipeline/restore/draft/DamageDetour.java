@@ -1,25 +1,25 @@
 package io.tidemark.pipeline.restore.draft;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.cluster.ClusterVerdicts;
-import io.tidemark.pipeline.catalog.damage.Damage;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.hint.OwnCommand;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.postgres.wal.WalReader;
+import io.tidemark.pipeline.repository.catalog.cluster.ClusterVerdicts;
+import io.tidemark.pipeline.repository.catalog.damage.Damage;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.recovery.BranchUndecided;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.stage.Buffers;
-import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.sinks.ObjectMissing;
 import java.util.List;
 import java.util.Optional;

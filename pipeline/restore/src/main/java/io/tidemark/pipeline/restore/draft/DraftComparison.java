@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.restore.draft;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
-import io.tidemark.pipeline.catalog.recovery.TimelineStart;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.repository.catalog.recovery.TimelineStart;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import java.time.Instant;

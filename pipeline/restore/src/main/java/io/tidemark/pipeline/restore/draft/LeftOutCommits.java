@@ -1,22 +1,22 @@
 package io.tidemark.pipeline.restore.draft;
 
-import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.log.Commits;
-import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.catalog.segments.StoredSegments;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.catalog.timeline.TimelinePath;
-import io.tidemark.pipeline.catalog.timeline.Timelines;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.log.Commits;
+import io.tidemark.pipeline.repository.catalog.recovery.BranchUndecided;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;

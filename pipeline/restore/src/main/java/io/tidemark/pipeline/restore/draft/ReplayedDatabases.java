@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.restore.draft;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.names.CatalogFiles;
-import io.tidemark.pipeline.catalog.names.CatalogLog;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.log.TransactionEnd;
+import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
+import io.tidemark.pipeline.repository.catalog.names.CatalogFiles;
+import io.tidemark.pipeline.repository.catalog.names.CatalogLog;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
-import io.tidemark.pipeline.wal.WalRecord;
-import io.tidemark.pipeline.wal.heap.NamingCatalog;
-import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.pipeline.wal.log.TransactionEnd;
-import io.tidemark.pipeline.wal.rmgr.MainData;
-import io.tidemark.pipeline.wal.rmgr.ObjectData;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;

@@ -1,24 +1,24 @@
 package io.tidemark.pipeline.restore.draft;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.catalog.production.LocalSystem;
-import io.tidemark.pipeline.catalog.production.Production;
-import io.tidemark.pipeline.catalog.production.SystemLife;
-import io.tidemark.pipeline.catalog.production.SystemLives;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
+import io.tidemark.pipeline.repository.catalog.production.Production;
+import io.tidemark.pipeline.repository.catalog.production.SystemLife;
+import io.tidemark.pipeline.repository.catalog.production.SystemLives;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.StoreException;
 import java.time.Instant;
 import java.util.ArrayList;

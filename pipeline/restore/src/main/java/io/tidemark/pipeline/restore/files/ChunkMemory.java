@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.files;
 
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.files;
 
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.pack.PackReader;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.pack.PackReader;
+import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
 import io.tidemark.sinks.ObjectName;
 import java.nio.ByteBuffer;
 import java.util.List;

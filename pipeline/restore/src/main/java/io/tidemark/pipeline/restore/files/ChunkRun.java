@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
 import io.tidemark.sinks.ByteRange;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.restore.files;
 
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

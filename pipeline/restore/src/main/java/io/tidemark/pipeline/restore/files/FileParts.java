@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.files;
 
-import io.tidemark.pipeline.catalog.manifest.Extent;
-import io.tidemark.pipeline.catalog.manifest.Layout;
-import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
-import io.tidemark.pipeline.catalog.manifest.LayoutLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.PageList;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.repository.catalog.manifest.Extent;
+import io.tidemark.pipeline.repository.catalog.manifest.Layout;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutChunk;
+import io.tidemark.pipeline.repository.catalog.manifest.LayoutLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.PageList;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;

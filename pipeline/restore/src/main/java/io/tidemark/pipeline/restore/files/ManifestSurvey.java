@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.files;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.tde.EncryptedFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.files;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
 import java.util.Comparator;
 import reactor.core.publisher.Flux;
 

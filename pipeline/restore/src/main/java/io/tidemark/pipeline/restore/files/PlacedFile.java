@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;

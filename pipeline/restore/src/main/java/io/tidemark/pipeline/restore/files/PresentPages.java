@@ -3,9 +3,9 @@ package io.tidemark.pipeline.restore.files;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.catalog.manifest.Extent;
-import io.tidemark.pipeline.catalog.manifest.PageList;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.catalog.manifest.Extent;
+import io.tidemark.pipeline.repository.catalog.manifest.PageList;
 import io.tidemark.pipeline.restore.tde.FileChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

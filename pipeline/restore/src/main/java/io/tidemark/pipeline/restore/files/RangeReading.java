@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.files;
 
-import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.base.config.Configuration;
 
 /**
  * How many bytes are read from a repository at once.

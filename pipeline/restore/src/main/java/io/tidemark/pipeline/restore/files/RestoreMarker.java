@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore.files;
 
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.text.JsonFields;
-import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.text.JsonFields;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.restore.request.Destination;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
-import io.tidemark.pipeline.catalog.manifest.FileMode;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.history;
 
-import io.tidemark.pipeline.catalog.layout.CatalogName;
-import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
+import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;

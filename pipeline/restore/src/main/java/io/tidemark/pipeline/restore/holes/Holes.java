@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.holes;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.util.Set;
 import java.util.regex.Pattern;
 

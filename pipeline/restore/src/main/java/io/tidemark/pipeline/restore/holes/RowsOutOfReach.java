@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.holes;
 
-import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.base.failure.Detour;
 
 /**
  * Says why tables, a schema or an undo would lack rows that a dump of the whole database has. Unlike after {@link WholeDatabaseNeeded}, a

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.holes;
 
-import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.base.failure.Detour;
 
 /** Says why a copy with {@link Holes} cannot give the rows. Users never see this exception: the command then restores a copy without holes. */
 public final class WholeDatabaseNeeded extends Detour {

@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.restore.instant;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
-import io.tidemark.pipeline.failure.Busy;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.filling.DirectoryUsers;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.host.MountedDirectories;
-import io.tidemark.pipeline.host.OwnSession;
+import io.tidemark.pipeline.base.failure.Busy;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.host.MountedDirectories;
+import io.tidemark.pipeline.base.host.OwnSession;
+import io.tidemark.pipeline.repository.filling.DirectoryUsers;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

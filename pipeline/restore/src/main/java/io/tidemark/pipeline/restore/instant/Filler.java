@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.restore.instant;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.layout.ClaimName;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.filling.FillingRecord;
-import io.tidemark.pipeline.filling.PageMap;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.repository.catalog.layout.ClaimName;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
+import io.tidemark.pipeline.repository.filling.FillingRecord;
+import io.tidemark.pipeline.repository.filling.PageMap;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.instant.FillerMeans.Urgency;
 import io.tidemark.pipeline.restore.request.RestoreSource;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.instant;
 
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import java.time.Clock;
 import reactor.core.scheduler.Scheduler;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.instant;
 
-import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.files.PageSink;
 import java.io.EOFException;
 import java.io.IOException;

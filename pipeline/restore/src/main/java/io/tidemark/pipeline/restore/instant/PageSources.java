@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.restore.instant;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.CryptoException;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.control.Await;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.restore.files.PageSink;
 import io.tidemark.pipeline.restore.instant.FillerMeans.Urgency;
 import io.tidemark.pipeline.restore.request.RestoreSource;

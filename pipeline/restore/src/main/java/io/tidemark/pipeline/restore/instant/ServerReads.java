@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.instant;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
-import io.tidemark.pipeline.filling.PageMap;
+import io.tidemark.pipeline.repository.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.repository.filling.PageMap;
 import io.tidemark.pipeline.restore.instant.FillerMeans.Urgency;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.restore.instant;
 
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
-import io.tidemark.pipeline.event.Severity;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.filling.FillingTrouble;
-import io.tidemark.pipeline.filling.PageMap;
+import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.event.EventKind;
+import io.tidemark.pipeline.base.event.Severity;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
+import io.tidemark.pipeline.repository.filling.FillingTrouble;
+import io.tidemark.pipeline.repository.filling.PageMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,22 +1,22 @@
 package io.tidemark.pipeline.restore.log;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
-import io.tidemark.pipeline.catalog.text.TargetTime;
+import io.tidemark.pipeline.postgres.wal.RmgrId;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.wal.RmgrId;
-import io.tidemark.pipeline.wal.WalRecord;
-import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.pipeline.wal.rmgr.RecordTime;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BinaryOperator;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.postgres.wal.RmgrId;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.heap.InvalidDatabase;
+import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
+import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.wal.RmgrId;
-import io.tidemark.pipeline.wal.WalRecord;
-import io.tidemark.pipeline.wal.heap.InvalidDatabase;
-import io.tidemark.pipeline.wal.rmgr.MainData;
-import io.tidemark.pipeline.wal.rmgr.ObjectData;
-import io.tidemark.pipeline.wal.rmgr.RecordTime;
-import io.tidemark.pipeline.wal.rmgr.XactData;
-import io.tidemark.pipeline.wal.rmgr.XlogData;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,21 +1,21 @@
 package io.tidemark.pipeline.restore.log;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitEach;
-import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitEach;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.log.LogQuestion;
-import io.tidemark.pipeline.catalog.spans.LogSpan;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.log.TransactionEnd;
+import io.tidemark.pipeline.postgres.wal.log.TransactionEnd.End;
+import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
+import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.pipeline.wal.log.TransactionEnd;
-import io.tidemark.pipeline.wal.log.TransactionEnd.End;
-import io.tidemark.pipeline.wal.rmgr.MainData;
-import io.tidemark.pipeline.wal.rmgr.XlogData;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,19 +1,19 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.within;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.within;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
-import io.tidemark.pipeline.catalog.names.BackupNames;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
+import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
+import io.tidemark.pipeline.repository.catalog.names.BackupNames;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.request.ServerSetting;
-import io.tidemark.pipeline.wal.heap.CatalogChange;
-import io.tidemark.pipeline.wal.heap.CatalogRow;
-import io.tidemark.pipeline.wal.heap.NamingCatalog;
-import io.tidemark.pipeline.wal.heap.RelationKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

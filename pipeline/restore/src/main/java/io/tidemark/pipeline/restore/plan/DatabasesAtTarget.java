@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.tde.Tenants;
 import java.util.HashMap;

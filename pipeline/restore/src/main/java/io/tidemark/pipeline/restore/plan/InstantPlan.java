@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.filling.FillingRecord;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.filling.FillingRecord;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.hint.OwnCommand.Option;
+import io.tidemark.pipeline.base.hint.OwnCommand.Option;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.catalog.manifest.FileMode;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;

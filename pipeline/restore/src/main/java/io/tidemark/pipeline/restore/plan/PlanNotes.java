@@ -3,10 +3,10 @@ package io.tidemark.pipeline.restore.plan;
 import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
-import io.tidemark.pipeline.catalog.cluster.ClusterProof;
-import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.repository.catalog.cluster.ClusterProof;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.SmallConfiguration;

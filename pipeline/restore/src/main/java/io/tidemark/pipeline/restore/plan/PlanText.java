@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;

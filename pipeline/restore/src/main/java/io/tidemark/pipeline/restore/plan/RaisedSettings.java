@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.request.ServerSetting;

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
+import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces.Location;
+import io.tidemark.pipeline.postgres.wal.CreatedTablespaces;
+import io.tidemark.pipeline.postgres.wal.CreatedTablespaces.Place;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Destination.Lineage;
-import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
-import io.tidemark.pipeline.tde.replay.RestoredTablespaces.Location;
-import io.tidemark.pipeline.wal.CreatedTablespaces;
-import io.tidemark.pipeline.wal.CreatedTablespaces.Place;
 
 /**
  * Decides where tablespaces go that were created after the backup. The restored server creates them when it replays the WAL.

@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.tde.keys.InternalKey;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.ClaimName;
-import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.ClaimName;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.DirectoryState;

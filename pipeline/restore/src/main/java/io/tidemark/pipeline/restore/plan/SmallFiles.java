@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.names.BackupNames;
-import io.tidemark.pipeline.catalog.pack.PackReader;
-import io.tidemark.pipeline.catalog.pack.ReadingTurns;
-import io.tidemark.pipeline.catalog.pack.StoredChunks;
-import io.tidemark.pipeline.catalog.pack.StoredText;
-import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.names.BackupNames;
+import io.tidemark.pipeline.repository.catalog.pack.PackReader;
+import io.tidemark.pipeline.repository.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.repository.catalog.pack.StoredText;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
 import io.tidemark.pipeline.restore.draft.Draft;

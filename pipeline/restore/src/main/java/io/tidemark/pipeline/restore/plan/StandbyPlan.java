@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.catalog.names.StoredVersion;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.wal.heap.CatalogRow;
-import io.tidemark.pipeline.wal.heap.HeapPage;
-import io.tidemark.pipeline.wal.heap.HeapRow;
-import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
+import io.tidemark.pipeline.postgres.wal.heap.HeapPage;
+import io.tidemark.pipeline.postgres.wal.heap.HeapRow;
+import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.repository.catalog.names.StoredVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

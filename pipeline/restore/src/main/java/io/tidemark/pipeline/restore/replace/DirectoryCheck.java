@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.replace;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.files.DirectoryState;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.replace;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.config.declaration.ScheduleSettings;
+import io.tidemark.pipeline.base.config.declaration.ScheduleSettings;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -2,10 +2,12 @@ package io.tidemark.pipeline.restore.replace;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.host.MountedDirectories;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.host.MountedDirectories;
+import io.tidemark.pipeline.keys.tde.TdeDirectory;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
@@ -18,8 +20,6 @@ import io.tidemark.pipeline.restore.files.WalDirectoryNames;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
-import io.tidemark.pipeline.tde.TdeDirectory;
-import io.tidemark.pipeline.tde.TdeFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

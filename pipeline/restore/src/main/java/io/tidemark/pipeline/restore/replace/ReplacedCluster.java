@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore.replace;
 
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.filling.FillingDirectory;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.restore.directory.EarlierCopies;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.Moves;

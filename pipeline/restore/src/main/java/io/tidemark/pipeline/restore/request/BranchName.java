@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.request;
 
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.request;
 
-import io.tidemark.pipeline.config.HostFiles;
+import io.tidemark.pipeline.base.config.HostFiles;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

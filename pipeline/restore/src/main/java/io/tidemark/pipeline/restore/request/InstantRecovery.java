@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.request;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.filling.FillingDirectory;
-import io.tidemark.pipeline.filling.FillingRecord;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.filling.FillingDirectory;
+import io.tidemark.pipeline.repository.filling.FillingRecord;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.request;
 
 import io.tidemark.crypto.tde.keys.InternalKey;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;

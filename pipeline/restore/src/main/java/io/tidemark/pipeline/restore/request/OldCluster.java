@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.request;
 
-import io.tidemark.pipeline.host.EnumWord;
+import io.tidemark.pipeline.base.host.EnumWord;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

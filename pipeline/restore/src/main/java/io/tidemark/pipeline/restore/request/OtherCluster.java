@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.request;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.hint.ShownCommand;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import java.util.List;
 
 /**

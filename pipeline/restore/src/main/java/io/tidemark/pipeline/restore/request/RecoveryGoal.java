@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore.request;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

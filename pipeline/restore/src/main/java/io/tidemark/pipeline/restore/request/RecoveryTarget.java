@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.request;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;

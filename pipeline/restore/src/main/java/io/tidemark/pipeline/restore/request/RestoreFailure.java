@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.request;
 
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 
 /** Makes the error for a file that could not be written. */
 public final class RestoreFailure {

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.restore.request;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.hint.OwnCommand;
+import io.tidemark.pipeline.base.hint.OwnCommand;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import java.nio.file.Path;
 import java.util.List;
 

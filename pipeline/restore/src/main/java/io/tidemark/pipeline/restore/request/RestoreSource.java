@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.request;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.tde.PrincipalKeys;
-import io.tidemark.pipeline.tde.SegmentDecryption;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
+import io.tidemark.pipeline.keys.tde.SegmentDecryption;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.sinks.ObjectStore;
 import java.util.function.Supplier;
 

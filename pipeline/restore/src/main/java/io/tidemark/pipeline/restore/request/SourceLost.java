@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.request;
 
-import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.base.failure.Detour;
 
 /**
  * Says that reading from the repository failed, and not writing to the disk. {@code Restore.run} then continues with

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.request;
 
-import io.tidemark.pipeline.config.declaration.SettingType;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.declaration.SettingType;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 
 /**

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.restore.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.repository.stage.DurableFile;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
-import io.tidemark.pipeline.stage.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.restore.start;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.within;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.within;
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.pipeline.postgres.QueryResult.Row;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
+import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.wal.encoding.ServerEncoding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.start;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.within;
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.within;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.restore.plan.RestorePlan;

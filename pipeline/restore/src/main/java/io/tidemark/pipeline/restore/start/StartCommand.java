@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.start;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.plan.RestorePlan;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.start;
 
-import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
-import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.sinks.StoreException;
 import java.time.Instant;

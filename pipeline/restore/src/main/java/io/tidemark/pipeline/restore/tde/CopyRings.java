@@ -1,20 +1,20 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.crypto.MalformedKey;
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.FileOptions;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
-import io.tidemark.pipeline.tde.PrincipalKeys;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;

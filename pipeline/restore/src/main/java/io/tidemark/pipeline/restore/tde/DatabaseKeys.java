@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.replay.KeyChange;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.replay.KeyChange;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.FileState;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FileState;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Capture;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.netty.buffer.ByteBuf;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;

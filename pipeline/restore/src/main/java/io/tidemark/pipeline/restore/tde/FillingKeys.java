@@ -1,19 +1,19 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.tde.keys.InternalKey;
-import io.tidemark.pipeline.catalog.layout.ClaimName;
-import io.tidemark.pipeline.catalog.manifest.FileState;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.tde.InternalKeyLines;
-import io.tidemark.pipeline.tde.InternalKeys;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.keys.tde.InternalKeyLines;
+import io.tidemark.pipeline.keys.tde.InternalKeys;
+import io.tidemark.pipeline.repository.catalog.layout.ClaimName;
+import io.tidemark.pipeline.repository.catalog.manifest.FileState;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.sinks.ObjectName;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

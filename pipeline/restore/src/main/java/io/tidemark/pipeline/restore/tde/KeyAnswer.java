@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import java.nio.file.NoSuchFileException;
 import java.util.Set;

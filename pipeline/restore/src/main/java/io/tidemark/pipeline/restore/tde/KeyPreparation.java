@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
@@ -8,19 +8,19 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
+import io.tidemark.pipeline.keys.tde.CaptureReader;
+import io.tidemark.pipeline.keys.tde.KeyOpening;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.replay.RestoredKeyRules;
+import io.tidemark.pipeline.postgres.wal.CreatedTablespaces;
+import io.tidemark.pipeline.repository.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.tde.PrincipalWrapping.Keep;
-import io.tidemark.pipeline.tde.CaptureReader;
-import io.tidemark.pipeline.tde.KeyOpening;
-import io.tidemark.pipeline.tde.PrincipalKeys;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
-import io.tidemark.pipeline.wal.CreatedTablespaces;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -307,13 +307,13 @@ public final class KeyPreparation {
             if (!rules.fixed().isNone()) {
                 files.put(RestoredKeyRules.FILE, rules.content());
             }
-            OwnWal ownWal = new OwnWal(
+            BackupWalRewriter ownWal = new BackupWalRewriter(
                     replayed.redo(),
                     replayed.tablespaces(),
                     rules,
                     wrapping.own()
                             .ofAll()
-                            .map(all -> new OwnWal.Rewrapped(
+                            .map(all -> new BackupWalRewriter.Rewrapped(
                                     files, all.key().fetched().bytes(), sources.random()))
                             .orElse(null));
             return new RestoredKeys(

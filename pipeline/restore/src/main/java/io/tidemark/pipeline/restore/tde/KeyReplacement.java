@@ -4,10 +4,10 @@ import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.relation.PageForm;
 import io.tidemark.crypto.tde.relation.RelationCipher;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.postgres.PageChecksum;
 import io.tidemark.pipeline.postgres.PageHeader;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.replay.KeyChange;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.tde.NeededKeys.Found;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.replay.KeyChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

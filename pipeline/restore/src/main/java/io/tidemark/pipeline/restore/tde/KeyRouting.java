@@ -2,9 +2,9 @@ package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.tde.keys.ProviderFile;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.tde.NeededKeys.Found;
-import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
-import io.tidemark.pipeline.config.KeyProviderSettings;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.base.config.KeyProviderSettings;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
-import io.tidemark.pipeline.tde.PrincipalKeys;
-import io.tidemark.pipeline.tde.TdeDirectory;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
+import io.tidemark.pipeline.keys.tde.TdeDirectory;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;

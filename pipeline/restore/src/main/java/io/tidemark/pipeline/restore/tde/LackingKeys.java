@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.tde;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.tidemark.pipeline.restore.tde;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
-import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 

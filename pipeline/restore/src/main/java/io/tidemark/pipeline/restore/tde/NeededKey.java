@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.tde;
 
 import com.google.gson.annotations.SerializedName;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
-import io.tidemark.pipeline.hint.Message;
-import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.base.hint.Message;
+import io.tidemark.pipeline.repository.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

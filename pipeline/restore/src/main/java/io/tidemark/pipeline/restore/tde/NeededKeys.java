@@ -1,23 +1,23 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitFirst;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitFirst;
 
 import io.tidemark.crypto.KeyMismatch;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.Options;
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.keys.tde.PrincipalKeys;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.tde.KeyAnswer.State;
 import io.tidemark.pipeline.restore.tde.KeyDemands.Demand;
 import io.tidemark.pipeline.restore.tde.KeyDemands.Source;
-import io.tidemark.pipeline.tde.PrincipalKeys;
-import io.tidemark.pipeline.tde.TdeFiles;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.keys.WalKeyFile.Kind;
 import io.tidemark.crypto.tde.wal.WalEncryptionRange;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;

@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.Options;
-import io.tidemark.pipeline.config.KeyProviderSettings;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.config.KeyProviderSettings;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.restore.request.KeyChoice;
-import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;

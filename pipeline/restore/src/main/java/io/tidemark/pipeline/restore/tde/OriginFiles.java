@@ -2,11 +2,11 @@ package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.TdeFiles.Scope;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.TdeFiles.Scope;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Capture;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
@@ -9,17 +9,17 @@ import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
-import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.keys.tde.CaptureReader;
+import io.tidemark.pipeline.keys.tde.InternalKeys;
+import io.tidemark.pipeline.keys.tde.KeyOpening;
+import io.tidemark.pipeline.keys.tde.OpenedFiles;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.TdeFiles.Scope;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.restore.tde.OriginFiles.Wanted;
-import io.tidemark.pipeline.tde.CaptureReader;
-import io.tidemark.pipeline.tde.InternalKeys;
-import io.tidemark.pipeline.tde.KeyOpening;
-import io.tidemark.pipeline.tde.OpenedFiles;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.TdeFiles.Scope;
 import io.tidemark.sinks.ObjectMissing;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.SecretBytes;
@@ -10,12 +10,12 @@ import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyState;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.keys.tde.replay.KeyChange;
 import io.tidemark.pipeline.restore.request.KeyChoice;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.replay.KeyChange;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;

@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
-import io.tidemark.pipeline.wal.CreatedTablespaces;
+import io.tidemark.pipeline.postgres.wal.CreatedTablespaces;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,7 +19,7 @@ import reactor.core.publisher.Mono;
  */
 public final class PlainFiles implements FileChange.Choice {
     private final WalSegmentSize size;
-    private final OwnWal wal;
+    private final BackupWalRewriter wal;
 
     /**
      * @param redo where replay begins
@@ -27,12 +27,12 @@ public final class PlainFiles implements FileChange.Choice {
      */
     public PlainFiles(WalSegmentSize size, Lsn redo, CreatedTablespaces tablespaces) {
         this.size = size;
-        this.wal = new OwnWal(redo, tablespaces);
+        this.wal = new BackupWalRewriter(redo, tablespaces);
     }
 
     @Override
     public Mono<FileChange> changeOf(StoredFile file, List<PageSpan> zeros, Supplier<Flux<ByteBuf>> stored) {
-        Optional<WalSegmentName> segment = OwnWal.segment(file);
+        Optional<WalSegmentName> segment = BackupWalRewriter.segment(file);
         return segment.isEmpty()
                 ? Mono.just(FileChange.NONE)
                 : wal.changes(segment.get(), size, stored)

@@ -12,18 +12,18 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.catalog.manifest.FileState;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
-import io.tidemark.pipeline.catalog.manifest.PageSpan;
-import io.tidemark.pipeline.catalog.manifest.RelationSegment;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.stage.WalCipherStage;
-import io.tidemark.pipeline.stage.WrittenEnd;
-import io.tidemark.pipeline.tde.InternalKeys;
-import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.keys.tde.InternalKeys;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.repository.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
+import io.tidemark.pipeline.repository.catalog.manifest.FileState;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.repository.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.repository.stage.WalCipherStage;
+import io.tidemark.pipeline.repository.stage.WrittenEnd;
 import java.nio.channels.WritableByteChannel;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     private final RelationKeys relations;
     private final WalOnDisk posture;
     private final WalRangeTable wal;
-    private final OwnWal ownWal;
+    private final BackupWalRewriter ownWal;
     private final SortedMap<String, byte[]> files;
     private final List<String> remarks;
     private final Map<String, Integer> ownBits;
@@ -82,7 +82,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
             RelationKeys relations,
             WalOnDisk posture,
             WalRangeTable wal,
-            OwnWal ownWal,
+            BackupWalRewriter ownWal,
             SortedMap<String, byte[]> files,
             List<String> remarks,
             Map<String, Integer> ownBits) {
@@ -203,7 +203,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     @Override
     public Mono<FileChange> changeOf(StoredFile file, List<PageSpan> zeros, Supplier<Flux<ByteBuf>> stored) {
         return Mono.defer(() -> {
-            Optional<WalSegmentName> segment = OwnWal.segment(file);
+            Optional<WalSegmentName> segment = BackupWalRewriter.segment(file);
             return segment.isPresent()
                     ? changeOfWal(file, segment.get(), stored)
                     : Mono.just(changeOfOther(file, zeros));

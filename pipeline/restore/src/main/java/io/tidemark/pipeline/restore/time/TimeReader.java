@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.time;
 
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;

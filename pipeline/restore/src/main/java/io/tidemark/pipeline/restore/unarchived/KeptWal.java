@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.restore.unarchived;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
+import io.tidemark.pipeline.postgres.wal.SegmentCheck;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.directory.Moves;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
@@ -12,8 +14,6 @@ import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
-import io.tidemark.pipeline.wal.SegmentCheck;
-import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

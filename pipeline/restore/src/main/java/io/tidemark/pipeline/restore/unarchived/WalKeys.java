@@ -4,8 +4,8 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.restore.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.manifest.FileMode;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
-import io.tidemark.pipeline.catalog.server.StoredConfiguration.Role;
+import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

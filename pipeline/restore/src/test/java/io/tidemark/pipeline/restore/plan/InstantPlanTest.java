@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.filling.FillingRecord;
+import io.tidemark.pipeline.repository.filling.FillingRecord;
 import io.tidemark.pipeline.restore.request.InstantRecovery;
 import java.nio.file.Path;
 import java.util.List;

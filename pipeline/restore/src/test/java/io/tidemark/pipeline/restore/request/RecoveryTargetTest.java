@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.restore.Requests;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.restore.request.Destination.Action;
 import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
+import io.tidemark.pipeline.restore.run.Requests;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import java.nio.file.Files;

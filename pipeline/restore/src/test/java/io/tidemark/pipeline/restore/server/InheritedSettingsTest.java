@@ -2,10 +2,10 @@ package io.tidemark.pipeline.restore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.restore.PresentCluster;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.request.Standby;
+import io.tidemark.pipeline.restore.run.PresentCluster;
 import io.tidemark.pipeline.restore.server.InheritedSettings.Known;
 import io.tidemark.pipeline.restore.server.InheritedSettings.Sources;
 import java.nio.file.Path;

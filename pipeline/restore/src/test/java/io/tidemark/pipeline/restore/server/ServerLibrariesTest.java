@@ -3,9 +3,9 @@ package io.tidemark.pipeline.restore.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.repository.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

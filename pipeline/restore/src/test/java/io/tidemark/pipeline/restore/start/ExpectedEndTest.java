@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

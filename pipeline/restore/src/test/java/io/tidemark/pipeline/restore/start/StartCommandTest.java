@@ -2,15 +2,15 @@ package io.tidemark.pipeline.restore.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.testing.Backups;
-import io.tidemark.pipeline.catalog.testing.TestBackup;
-import io.tidemark.pipeline.catalog.testing.TestRepository;
-import io.tidemark.pipeline.restore.Requests;
-import io.tidemark.pipeline.restore.Running;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.testing.Backups;
+import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
+import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.run.Requests;
+import io.tidemark.pipeline.restore.run.Running;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

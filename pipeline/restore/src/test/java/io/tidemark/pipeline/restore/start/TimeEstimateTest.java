@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

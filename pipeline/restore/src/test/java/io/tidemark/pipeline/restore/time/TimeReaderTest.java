@@ -3,10 +3,10 @@ package io.tidemark.pipeline.restore.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.catalog.text.TargetTime;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,8 +1,0 @@
-/**
- * A restore with all its guards, for the command and for the Java API. Start at {@code GuardedRestore}: it takes a {@code RestoreOrder}, and
- * returns a plan with each {@code Objection} to it. {@code OtherRepositories} and {@code OldHost} are for a disaster recovery.
- */
-@NullMarked
-package io.tidemark.pipeline.engine.operation.restore;
-
-import org.jspecify.annotations.NullMarked;

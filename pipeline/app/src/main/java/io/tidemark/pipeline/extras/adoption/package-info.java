@@ -1,9 +1,0 @@
-/**
- * Makes the configuration and the keys with which a new host takes over the repository of a lost one.
- * Start with {@link io.tidemark.pipeline.extras.adoption.AdoptedInstallation}.
- * Flow: RestoredServer and the saved settings -> AdoptionSources -> OfferedSettings -> AdoptedInstallation.
- */
-@NullMarked
-package io.tidemark.pipeline.extras.adoption;
-
-import org.jspecify.annotations.NullMarked;

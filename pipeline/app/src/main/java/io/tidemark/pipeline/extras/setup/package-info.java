@@ -1,9 +1,0 @@
-/**
- * What {@code setup} finds and makes before any other command can run: the server on this host, keys, and the configuration.
- * Start with {@link io.tidemark.pipeline.extras.setup.NewInstallation}.
- * Source: docs/start/archive.md.
- */
-@NullMarked
-package io.tidemark.pipeline.extras.setup;
-
-import org.jspecify.annotations.NullMarked;

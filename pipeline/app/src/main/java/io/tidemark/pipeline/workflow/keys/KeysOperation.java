@@ -1,0 +1,158 @@
+package io.tidemark.pipeline.workflow.keys;
+
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
+
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.check.host.KeyEnd;
+import io.tidemark.pipeline.keys.GenerationMaker;
+import io.tidemark.pipeline.keys.GenerationRecord;
+import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.RecipientChoice;
+import io.tidemark.pipeline.keys.tde.TdeDirectory;
+import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.init.Initialise;
+import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
+import io.tidemark.pipeline.maintenance.keyset.KeysetPruning;
+import io.tidemark.pipeline.maintenance.keyset.KeysetRotation;
+import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
+import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
+import io.tidemark.pipeline.maintenance.keyset.RotationReport;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.production.Production;
+import io.tidemark.pipeline.repository.catalog.production.SystemLives;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.search.keys.AuditedRepository;
+import io.tidemark.pipeline.search.keys.AuditedSystem;
+import io.tidemark.pipeline.search.keys.KeyAudit;
+import io.tidemark.pipeline.search.keys.KeyStates;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Shows and changes the keyset of a cluster, in all of its repositories. */
+public record KeysOperation(Site site, ClusterSettings cluster) {
+    /** Returns the state of each repository, required ones first. */
+    public List<KeysetStatus> status() {
+        KeysetAccess access = site.keysets(cluster);
+        return roots().stream().map(root -> KeysetStatus.of(access, root)).toList();
+    }
+
+    /** Returns the dates at which key servers take away the repository keys, and the principal keys of a server on this host. */
+    public List<KeyEnd> ends() {
+        List<KeyEnd> ends = new ArrayList<>(KeyEnd.ofRepository(site.keys()));
+        Path data = cluster.dataDirectory();
+        if (data != null) {
+            awaitOptional(new TdeDirectory(data, site.files())
+                            .read(TdeFiles.Scope.WAL)
+                            .onErrorComplete(TidemarkException.class))
+                    .ifPresent(files -> ends.addAll(KeyEnd.ofPgTde(files, site.principalKeys(cluster, data))));
+        }
+        return ends;
+    }
+
+    /** Tells for each repository, as soon as it is known, whether the configured recipients can open its current generation. */
+    public void standings(BiConsumer<KeysetStatus, List<RecipientStanding>> each) {
+        List<RecipientChoice> configured = site.keys().recipients();
+        KeysetAccess access = site.keysets(cluster);
+        for (KeyRoot root : roots()) {
+            KeysetStatus status = KeysetStatus.of(access, root);
+            each.accept(status, RecipientStanding.of(configured, status.recipients()));
+        }
+    }
+
+    public RotationReport rotate(Initialise.RecoveryKey recoveryKey) {
+        return withSpares(rotation().run(roots(), recoveryKey));
+    }
+
+    public RotationReport changeRecipients(Initialise.RecoveryKey recoveryKey) {
+        return withSpares(rotation().changeRecipients(roots(), recoveryKey));
+    }
+
+    private RotationReport withSpares(RotationReport report) {
+        site.configuration().repositories(List.of()).stream()
+                .filter(one -> report.behind().stream()
+                        .noneMatch(behind -> behind.repository().equals(one.name())))
+                .forEach(this::renewSpare);
+        return report;
+    }
+
+    private void renewSpare(RepositorySettings settings) {
+        try (Repository repository = await(site.open(cluster, settings))) {
+            site.keysets(cluster)
+                    .spares(repository.store())
+                    .renew(repository, site.clock().instant());
+        }
+    }
+
+    public KeysetPruning.Pruned prune(RunMode mode) {
+        List<KeyRoot> roots = roots();
+        KeysetPruning pruning = new KeysetPruning(site.keysets(cluster));
+        return mode.isDryRun() ? pruning.plan(roots) : pruning.run(roots, this::keepRecords);
+    }
+
+    private void keepRecords(KeyRoot root, int kept) {
+        try (Repository repository =
+                await(site.repositories(cluster).open(root.name(), root.requirement(), root.store()))) {
+            site.keysets(cluster)
+                    .spares(root.store())
+                    .renew(repository, site.clock().instant());
+            GenerationRecord.all(repository, site.keysets(cluster), unreadable -> {}).stream()
+                    .filter(generation -> generation.removed() == null && generation.number() < kept)
+                    .forEach(generation ->
+                            generation.keep(repository.objects(), site.clock().instant()));
+        }
+    }
+
+    /** Finds out which of pg_tde's principal keys the objects of a repository need. A failure is part of the result. */
+    public AuditedRepository audit(RepositorySettings settings, Progress progress) {
+        return audit(settings, progress, null);
+    }
+
+    /** Does the same, and adds the history of all keys. It asks their providers. */
+    public AuditedRepository auditWithHistory(RepositorySettings settings, Progress progress) {
+        return audit(
+                settings, progress, new KeyStates(site.keys(), site.principalKeys(cluster, cluster.dataDirectory())));
+    }
+
+    private AuditedRepository audit(RepositorySettings settings, Progress progress, @Nullable KeyStates states) {
+        String location = settings.place().of(cluster.name());
+        ClusterHints hints = site.hints(cluster.name());
+        Mono<Repository> opening = site.open(cluster, settings);
+        try (Repository repository = await(opening)) {
+            KeyAudit audit = new KeyAudit();
+            List<AuditedSystem> systems = audit.of(repository, progress);
+            Production production = Production.of(SystemLives.of(repository).read(), null);
+            return new AuditedRepository(
+                    settings,
+                    location,
+                    hints,
+                    production,
+                    systems,
+                    null,
+                    states == null ? null : audit.history(repository, systems, site.keysets(cluster), states));
+        } catch (RuntimeException failure) {
+            return new AuditedRepository(settings, location, hints, Production.NONE, List.of(), failure, null);
+        }
+    }
+
+    private KeysetRotation rotation() {
+        GenerationMaker maker = new GenerationMaker(site.keys().recipients(), site.clock());
+        return new KeysetRotation(site.keysets(cluster), maker);
+    }
+
+    private List<KeyRoot> roots() {
+        return site.configuration().repositories(List.of()).stream()
+                .map(repository ->
+                        new KeyRoot(repository.name(), repository.requirement(), site.store(cluster, repository)))
+                .toList();
+    }
+}

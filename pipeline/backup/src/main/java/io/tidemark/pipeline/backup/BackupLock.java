@@ -1,0 +1,91 @@
+package io.tidemark.pipeline.backup;
+
+import io.tidemark.pipeline.base.failure.Busy;
+import io.tidemark.pipeline.base.host.lock.LockFile;
+import io.tidemark.sinks.local.FileOwner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes sure that only one process of this user on this host backs a cluster up. The lock is on a file, so the operating system
+ * releases it if the process is killed. The first line of the file is an identifier that stays. Backups write it into the
+ * repositories. A process that holds the lock knows that all earlier backups with this identifier have ended.
+ */
+final class BackupLock implements AutoCloseable {
+    private final String id;
+    private final @Nullable LockFile lock;
+
+    private BackupLock(String id, @Nullable LockFile lock) {
+        this.id = id;
+        this.lock = lock;
+    }
+
+    /**
+     * Takes the lock. Blocks. If the file cannot be written, there is no lock, and backups of this host are told apart as those
+     * of other hosts are.
+     *
+     * @param newId makes an identifier of letters and digits
+     * @throws Busy if another process has the lock; the message says which process, and since when
+     */
+    static BackupLock take(Path directory, String cluster, Instant now, Supplier<String> newId) {
+        Path file = directory.resolve("backup-" + cluster + ".lock");
+        LockFile lock = null;
+        try {
+            FileOwner.makeDirectories(
+                    directory,
+                    null,
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            FileOwner owner =
+                    Files.notExists(file, LinkOption.NOFOLLOW_LINKS) ? FileOwner.ofNewFilesIn(directory) : null;
+            lock = LockFile.take(file).orElse(null);
+            if (lock == null) {
+                throw busy(LockFile.holder(file)
+                        .flatMap(text -> text.lines().skip(1).findFirst())
+                        .orElse("it has just begun"));
+            }
+            if (owner != null) {
+                owner.take(file);
+            }
+            String known = lock.text().lines().findFirst().orElse("");
+            String id = known.matches("[0-9a-z]{16,64}") ? known : newId.get();
+            say(lock, id, now);
+            return new BackupLock(id, lock);
+        } catch (IOException noPlace) {
+            return new BackupLock(newId.get(), lock);
+        }
+    }
+
+    private static Busy busy(String who) {
+        return new Busy(
+                "another backup of this cluster is running on this host: " + who,
+                "wait until it has ended, or end that process");
+    }
+
+    /** Writes who has the lock. The identifier survives a full disk; other processes then only learn less about this one. */
+    private static void say(LockFile lock, String id, Instant now) {
+        try {
+            lock.write(id + "\nprocess " + ProcessHandle.current().pid() + ", since "
+                    + now.truncatedTo(ChronoUnit.SECONDS) + "\n");
+        } catch (IOException fullDisk) {
+            return;
+        }
+    }
+
+    String id() {
+        return id;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (lock != null) {
+            lock.close();
+        }
+    }
+}

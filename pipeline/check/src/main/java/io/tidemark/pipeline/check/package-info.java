@@ -1,0 +1,11 @@
+/**
+ * The command {@code check}: examines everything that archiving, backup and restore need.
+ * Start with {@link CheckRun}; {@code check.CheckOperation} has the list of all probes. The package {@code probe} defines what a probe and a
+ * finding are.
+ * Flow: probes -> CheckRun runs them at the same time, with one deadline -> findings in the order of the list -> the command's report.
+ * Never ends early because one probe fails: the error becomes a finding of this probe.
+ */
+@NullMarked
+package io.tidemark.pipeline.check;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+package io.tidemark.pipeline.daemon.schedule;
+
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.ScheduleRules;
+import io.tidemark.pipeline.runtime.Site;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One kind of work that the service does by schedule. To add one: declare its schedule in {@code ScheduleSettings.JOBS}, and add a
+ * line to {@link #ALL}. Status, metrics, the alert and further attempts after a failure come with that.
+ *
+ * @param command the command that does the same by hand. The schedule is {@code cluster.<name>.<command>.schedule}
+ * @param noun what messages call one run
+ */
+record JobKind(String command, String noun, Work work) {
+    static final JobKind BACKUP =
+            new JobKind("backup", "backup", (site, cluster, due) -> new SlotBackup(site, cluster).run(due));
+
+    /** If several jobs of a cluster are due, they begin in this order. */
+    static final List<JobKind> ALL = List.of(
+            BACKUP,
+            new JobKind("verify", "verification", SlotVerification::run),
+            new JobKind(
+                    "rehearse", "rehearsal", (site, cluster, due) -> new SlotRehearsal(site, cluster).run(due.get(0))));
+
+    /** The work itself. It runs in the process of a {@link ScheduledJob}, and may wait. */
+    @FunctionalInterface
+    interface Work {
+        /**
+         * Does the work, unless the repositories show that it was done since it was due. An exception means that the work is tried again
+         * after a pause. A bad result that would only come again is an outcome with a fault.
+         *
+         * @param due has one item, except for backups
+         */
+        SlotWork.Outcome run(Site site, ClusterSettings cluster, List<Timetable.Slot> due);
+    }
+
+    static Optional<JobKind> of(String command) {
+        return ALL.stream().filter(kind -> kind.command.equals(command)).findFirst();
+    }
+
+    boolean isBackup() {
+        return command.equals(BACKUP.command);
+    }
+
+    /** Returns the hidden command that runs this job. */
+    String process() {
+        return isBackup() ? "scheduled-backup" : "scheduled-job";
+    }
+
+    /** Returns when the job is due; empty if the cluster has no schedule for it. */
+    Optional<Timetable> timetable(ClusterSettings cluster) {
+        ScheduleRules rules = cluster.schedule();
+        if (isBackup()) {
+            return rules.isSet() ? Optional.of(new Timetable(rules, cluster.zone())) : Optional.empty();
+        }
+        return Optional.ofNullable(rules.jobs().get(command)).map(times -> new Timetable(times, cluster.zone()));
+    }
+}

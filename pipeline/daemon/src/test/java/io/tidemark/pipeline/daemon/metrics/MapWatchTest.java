@@ -1,0 +1,209 @@
+package io.tidemark.pipeline.daemon.metrics;
+
+import static io.tidemark.pipeline.daemon.metrics.Standings.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
+import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
+import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
+import io.tidemark.pipeline.search.page.RecoveryPage;
+import io.tidemark.pipeline.search.timeline.RecoveryMap;
+import io.tidemark.pipeline.search.timeline.RepositoryMap;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** However often the page is requested, the repositories must be read only from time to time. */
+final class MapWatchTest {
+    private final MadeArchive archive = new MadeArchive();
+    private final AtomicInteger opened = new AtomicInteger();
+    private volatile Instant now = NOW;
+    private final Clock clock = new Clock() {
+        @Override
+        public ZoneId getZone() {
+            return ZoneOffset.UTC;
+        }
+
+        @Override
+        public Clock withZone(ZoneId zone) {
+            return this;
+        }
+
+        @Override
+        public Instant instant() {
+            return now;
+        }
+    };
+
+    @AfterEach
+    void close() {
+        archive.close();
+    }
+
+    /** The repository is read on a thread of its own. */
+    private static void awaitMap(MapWatch watch) {
+        assertThat(Flux.interval(Duration.ofMillis(10))
+                        .onBackpressureDrop()
+                        .any(tick -> watch.look(Standings.of(List.of()))
+                                        .maps()
+                                        .get(0)
+                                        .map()
+                                != null)
+                        .block(Duration.ofMinutes(1)))
+                .isTrue();
+    }
+
+    private MapWatch watch(@Nullable Path directory) {
+        ConfiguredRepository repository =
+                new ConfiguredRepository("nas", Requirement.REQUIRED, Mono.fromCallable(() -> {
+                    opened.incrementAndGet();
+                    return archive.repository();
+                }));
+        return new MapWatch(
+                List.of(new WatchedCluster("shop", List.of(new Place(repository, directory)))),
+                clock,
+                Schedulers.immediate());
+    }
+
+    @Test
+    void repository_isReadWhenSomebodyLooks_andThenNowAndThen() {
+        MapWatch watch = watch(Path.of("/srv/nas"));
+        assertThat(opened).hasValue(0);
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(watch.look(Standings.of(List.of())).maps())
+                    .singleElement()
+                    .extracting(RepositoryMap::cluster)
+                    .isEqualTo("shop");
+        }
+        assertThat(opened).hasValue(1);
+
+        // The repository is read on another thread, and is not asked again before that has ended.
+        while (String.valueOf(watch.look(Standings.of(List.of())).maps().get(0).problem())
+                .contains("for the first time")) {
+            Thread.yield();
+        }
+        now = now.plus(Duration.ofMinutes(2));
+        assertThat(watch.look(Standings.of(List.of())).maps()).hasSize(1);
+        assertThat(opened).hasValue(2);
+    }
+
+    @Test
+    void bucket_isAskedLessOften() {
+        MapWatch watch = watch(null);
+        awaitMap(watch);
+
+        now = now.plus(Duration.ofMinutes(14));
+        assertThat(watch.look(Standings.of(List.of())).maps()).hasSize(1);
+
+        assertThat(opened).hasValue(1);
+    }
+
+    @Test
+    void firstLook_waitsForNothing() {
+        MapWatch watch = new MapWatch(
+                List.of(new WatchedCluster(
+                        "shop",
+                        List.of(new Place(new ConfiguredRepository("nas", Requirement.REQUIRED, Mono.never()), null)))),
+                clock,
+                Schedulers.immediate());
+
+        assertThat(watch.look(Standings.of(List.of())).maps()).singleElement().satisfies(map -> {
+            assertThat(map.map()).isNull();
+            assertThat(map.problem()).contains("is being read for the first time");
+        });
+        watch.stop();
+    }
+
+    @Test
+    void map_showsTheWindowOfTheStanding_howeverOldItsOwnReadingIs() {
+        now = NOW.minus(Duration.ofDays(1));
+        MapWatch watch = watch(null);
+        awaitMap(watch);
+        Standing.Repository nas = Standings.repository("nas", Requirement.REQUIRED, null, -1);
+        Standing standing = standing(List.of(), null);
+
+        assertThat(watch.look(standing).maps().get(0).map().newest())
+                .contains(new RecoveryMap.Span(nas.span().from(), nas.span().until()));
+    }
+
+    @Test
+    void scheduledRehearsalThatHasFailed_hidesAnOlderOneThatHasPassed() {
+        now = NOW.minus(Duration.ofDays(1));
+        MapWatch watch = watch(null);
+        awaitMap(watch);
+        Standing standing = standing(
+                List.of(new Standing.Job("rehearse", "rehearsal", Standings.SCHEDULE, NOW)),
+                "sftp://nas.example:22 is away");
+
+        assertThat(watch.look(standing).maps().get(0).map().rehearsals().last().passed())
+                .isFalse();
+        assertThat(RecoveryPage.live(
+                        new StandingSection(standing)::write,
+                        watch.look(standing).maps()))
+                .contains("FAILED")
+                .doesNotContain("passed", "nas.example");
+    }
+
+    @Test
+    void topOfThePage_showsTheReadingOfTheMap_ifThatIsNewer() {
+        now = NOW.plus(Duration.ofMinutes(4));
+        MapWatch watch = watch(null);
+        awaitMap(watch);
+
+        MapWatch.Page page = watch.look(standing(List.of(), null));
+
+        assertThat(RecoveryPage.live(new StandingSection(page.standing())::write, page.maps()))
+                .contains("[no-backup]", "As of ", "streaming")
+                .doesNotContain("skipped");
+        assertThat(page.maps().get(0).map().newest()).isEmpty();
+    }
+
+    @Test
+    void topOfThePage_showsStreaming() {
+        assertThat(top()).contains("streaming");
+    }
+
+    @Test
+    void checkThatDoesNotApply_doesNotReadLikeAFault() {
+        assertThat(top()).contains("not tested").doesNotContain("skipped");
+    }
+
+    private static String top() {
+        return RecoveryPage.live(new StandingSection(standing(List.of(), null))::write, List.of());
+    }
+
+    private static Standing standing(List<Standing.Job> jobs, @Nullable String problem) {
+        return new Standing(
+                NOW,
+                NOW,
+                0,
+                List.of(new Standing.Cluster(
+                        new ClusterSettings("shop", null, null, null, null),
+                        Standings.whole().clusters().get(0).wal(),
+                        Map.of(),
+                        0,
+                        null,
+                        jobs,
+                        List.of(Standings.repository("nas", Requirement.REQUIRED, problem, -1)),
+                        Standing.Receiver.STREAMING,
+                        null,
+                        null,
+                        null)),
+                List.of());
+    }
+}

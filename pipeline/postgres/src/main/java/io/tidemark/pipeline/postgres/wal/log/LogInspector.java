@@ -1,0 +1,319 @@
+package io.tidemark.pipeline.postgres.wal.log;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.postgres.wal.RmgrId;
+import io.tidemark.pipeline.postgres.wal.RowChange;
+import io.tidemark.pipeline.postgres.wal.SegmentReport;
+import io.tidemark.pipeline.postgres.wal.SelectiveReading;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts.Part;
+import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Collects {@link LogFacts} from the records of one segment, in order. For one thread. */
+public final class LogInspector implements SelectiveReading {
+    /** XLOG_SWITCH. Source: PostgreSQL 17, pg_control.h. */
+    private static final int SWITCH = 0x40;
+
+    /** The largest length of each list. */
+    private static final int MOST = 512;
+
+    /** The largest number of dropped or locked relations in one removal. */
+    private static final int MOST_RELATIONS = 2048;
+
+    private final int most;
+    private final int mostRelations;
+    private final List<LogFacts.RestorePoint> restorePoints = new ArrayList<>();
+    private final List<LogFacts.Checkpoint> checkpoints = new ArrayList<>();
+    private final List<LogFacts.NewTimeline> newTimelines = new ArrayList<>();
+    private final List<LogFacts.Removal> removals = new ArrayList<>();
+    private final List<LogFacts.DatabaseRemoval> databaseRemovals = new ArrayList<>();
+    private final List<LogFacts.TablespaceChange> tablespaceChanges = new ArrayList<>();
+    private final List<LogFacts.Named> names = new ArrayList<>();
+    private final CatalogChanges changes = new CatalogChanges();
+    private final Function<WalRecord, Optional<CatalogChange>> catalogs;
+    private final LargestTransactions transactions = new LargestTransactions();
+    private final ChangedFiles.Collected changed = new ChangedFiles.Collected(MOST);
+    private final Map<Long, List<Long>> locks = new HashMap<>();
+    private final Set<Part> cut = EnumSet.noneOf(Part.class);
+    private long records;
+    private boolean switched;
+    private LogFacts.@Nullable Ends ends;
+    private LogFacts.@Nullable XidRange xids;
+    private LogFacts.@Nullable Parameters parameters;
+
+    public LogInspector() {
+        this(MOST, MOST_RELATIONS, null);
+    }
+
+    private LogInspector(int most, int mostRelations, @Nullable Function<WalRecord, Optional<CatalogChange>> catalogs) {
+        this.catalogs = catalogs == null ? changes::of : catalogs;
+        this.most = most;
+        this.mostRelations = mostRelations;
+    }
+
+    /** Returns an inspector without limits, for a segment whose facts are {@linkplain LogFacts#isCut cut}. */
+    public static LogInspector ofEverything() {
+        return new LogInspector(Integer.MAX_VALUE, Integer.MAX_VALUE, null);
+    }
+
+    /** @param catalogs returns the row that a record writes. It may know what earlier segments have done */
+    public static LogInspector ofEverything(Function<WalRecord, Optional<CatalogChange>> catalogs) {
+        return new LogInspector(Integer.MAX_VALUE, Integer.MAX_VALUE, catalogs);
+    }
+
+    @Override
+    public Wanted wants(int resourceManager, int operation) {
+        switched |= resourceManager == RmgrId.XLOG.number() && operation == SWITCH;
+        Wanted wanted = RecordsWithFacts.wanted(resourceManager, operation);
+        return wanted == Wanted.NAMES
+                        && cut.contains(Part.NAMES)
+                        && RowChange.Kind.of(resourceManager, operation) == null
+                ? Wanted.NOTHING
+                : wanted;
+    }
+
+    @Override
+    public void changesRows(RowChange.Kind kind, int file) {
+        changed.add(kind, file);
+    }
+
+    @Override
+    public void passed(long xid, int totalLength) {
+        records++;
+        if (xid != 0) {
+            seen(xid);
+            transactions.wrote(xid, totalLength);
+        }
+    }
+
+    @Override
+    public void goesOn(int resourceManager, int operation) {
+        cut.addAll(RecordsWithFacts.parts(resourceManager, operation));
+    }
+
+    @Override
+    public void accept(WalRecord record) {
+        Lsn lsn = record.start().lsn();
+        if (!cut.contains(Part.NAMES)) {
+            catalogs.apply(record)
+                    .ifPresent(change -> add(names, new LogFacts.Named(lsn, record.xid(), change), Part.NAMES));
+        }
+        MainData data = MainData.of(record);
+        if (data instanceof XactData.Commit commit) {
+            commit(record, commit.completion());
+        } else if (data instanceof XactData.Abort abort) {
+            ended(record, abort.completion(), 0, 1);
+            undone(abort.completion().xidIn(record), abort.completion());
+        } else if (data instanceof XlogData about) {
+            log(lsn, about);
+        } else if (data instanceof ObjectData about) {
+            object(record, about);
+        }
+    }
+
+    /** Returns whether a record has ended the segment before it was full. */
+    public boolean isSwitched() {
+        return switched;
+    }
+
+    /**
+     * Returns the facts of the records so far.
+     *
+     * @param damage positions of records with a wrong length or CRC-32C
+     */
+    public LogFacts facts(List<Lsn> damage) {
+        if (damage.size() >= SegmentReport.MAX_BAD_RECORDS) {
+            cut.add(Part.DAMAGE);
+        }
+        if (changes.lacksRow() || changes.lacksEntries()) {
+            cut.add(Part.NAMES);
+        }
+        return new LogFacts(
+                records,
+                xids,
+                ends,
+                parameters,
+                restorePoints,
+                checkpoints,
+                newTimelines,
+                removals,
+                databaseRemovals,
+                tablespaceChanges,
+                names,
+                transactions.largest(),
+                damage,
+                cut,
+                changed.result());
+    }
+
+    private void log(Lsn lsn, XlogData data) {
+        if (data instanceof XlogData.RestorePoint point) {
+            add(restorePoints, new LogFacts.RestorePoint(lsn, point.time(), point.name()), Part.RESTORE_POINTS);
+        } else if (data instanceof XlogData.Checkpoint checkpoint) {
+            add(checkpoints, new LogFacts.Checkpoint(lsn, checkpoint.redo(), checkpoint.time()), Part.CHECKPOINTS);
+            if (!checkpoint.timeline().equals(checkpoint.previousTimeline())) {
+                add(
+                        newTimelines,
+                        new LogFacts.NewTimeline(
+                                lsn, checkpoint.time(), checkpoint.timeline(), checkpoint.previousTimeline()),
+                        Part.NEW_TIMELINES);
+            }
+        } else if (data instanceof XlogData.ParameterChange change) {
+            LogFacts.Parameters own = new LogFacts.Parameters(
+                    change.maxConnections(),
+                    change.maxWorkerProcesses(),
+                    change.maxWalSenders(),
+                    change.maxPreparedTransactions(),
+                    change.maxLocksPerTransaction());
+            parameters = parameters == null ? own : parameters.and(own);
+        } else if (data instanceof XlogData.EndOfRecovery end) {
+            add(
+                    newTimelines,
+                    new LogFacts.NewTimeline(lsn, end.time(), end.timeline(), end.previousTimeline()),
+                    Part.NEW_TIMELINES);
+        }
+    }
+
+    private void object(WalRecord record, ObjectData data) {
+        Lsn lsn = record.start().lsn();
+        if (data instanceof ObjectData.ExclusiveLocks exclusive) {
+            exclusive
+                    .locks()
+                    .forEach(lock -> locks.computeIfAbsent(lock.xid(), xid -> new ArrayList<>())
+                            .add(lock.relation()));
+        } else if (data instanceof ObjectData.DropDatabase drop) {
+            add(
+                    databaseRemovals,
+                    new LogFacts.DatabaseRemoval(lsn, record.xid(), drop.database()),
+                    Part.DATABASE_REMOVALS);
+        } else if (data instanceof ObjectData.CreateTablespace create) {
+            add(
+                    tablespaceChanges,
+                    new LogFacts.TablespaceChange(lsn, record.xid(), create.tablespace(), create.location()),
+                    Part.TABLESPACE_CHANGES);
+        } else if (data instanceof ObjectData.DropTablespace drop) {
+            add(
+                    tablespaceChanges,
+                    new LogFacts.TablespaceChange(lsn, record.xid(), drop.tablespace(), null),
+                    Part.TABLESPACE_CHANGES);
+        }
+    }
+
+    private void commit(WalRecord record, XactData.Completion commit) {
+        ended(record, commit, 1, 0);
+        long xid = commit.xidIn(record);
+        if (!names.isEmpty() && !commit.subtransactions().isEmpty()) {
+            Set<Long> own = new HashSet<>(commit.subtransactions());
+            names.replaceAll(
+                    name -> own.contains(name.xid()) ? new LogFacts.Named(name.lsn(), xid, name.change()) : name);
+        }
+        List<Long> locked = forget(xid, commit.subtransactions());
+        if (commit.droppedStatistics().isEmpty() && commit.droppedRelations().isEmpty()) {
+            return;
+        }
+        List<XactData.Statistics> dropped = commit.droppedStatistics().stream()
+                .filter(one -> one.kind() == XactData.Statistics.RELATION)
+                .toList();
+        if (dropped.isEmpty() && commit.droppedRelations().isEmpty()) {
+            return;
+        }
+        long database = dropped.isEmpty()
+                ? commit.droppedRelations().get(0).database()
+                : dropped.get(0).database();
+        add(
+                removals,
+                new LogFacts.Removal(
+                        record.start().lsn(),
+                        xid,
+                        commit.time(),
+                        database,
+                        bounded(dropped.stream()
+                                .map(XactData.Statistics::object)
+                                .toList()),
+                        bounded(locked),
+                        bounded(commit.droppedRelations().stream()
+                                .map(RelFileLocator::relation)
+                                .toList())),
+                Part.REMOVALS);
+    }
+
+    /**
+     * Forgets what was kept for a transaction, because it has ended.
+     *
+     * @return the relations that it had locked
+     */
+    private List<Long> forget(long xid, List<Long> subtransactions) {
+        transactions.end(xid);
+        subtransactions.forEach(transactions::end);
+        if (locks.isEmpty()) {
+            return List.of();
+        }
+        Set<Long> locked = new LinkedHashSet<>(locks.getOrDefault(xid, List.of()));
+        locks.remove(xid);
+        for (Long one : subtransactions) {
+            locked.addAll(locks.getOrDefault(one, List.of()));
+            locks.remove(one);
+        }
+        return List.copyOf(locked);
+    }
+
+    private void undone(long xid, XactData.Completion abort) {
+        forget(xid, abort.subtransactions());
+        if (!names.isEmpty()) {
+            Set<Long> own = new HashSet<>(abort.subtransactions());
+            own.add(xid);
+            names.removeIf(name -> own.contains(name.xid()));
+        }
+    }
+
+    private void seen(long xid) {
+        if (xid == 0) {
+            // The record's first bytes, with the ID, are in the previous segment.
+            return;
+        }
+        if (xids == null || !xids.contains(xid)) {
+            LogFacts.XidRange own = new LogFacts.XidRange(xid, xid);
+            xids = xids == null ? own : xids.and(own);
+        }
+    }
+
+    private void ended(WalRecord record, XactData.Completion end, long commits, long aborts) {
+        seen(end.xidIn(record));
+        LogFacts.Ends own = new LogFacts.Ends(
+                commits, aborts, end.time(), end.time(), record.start().lsn());
+        ends = ends == null ? own : ends.and(own);
+    }
+
+    private List<Long> bounded(List<Long> relations) {
+        if (relations.size() <= mostRelations) {
+            return relations;
+        }
+        cut.add(Part.REMOVALS);
+        return relations.subList(0, mostRelations);
+    }
+
+    private <T> void add(List<T> all, T one, Part part) {
+        if (all.size() < most) {
+            all.add(one);
+        } else {
+            cut.add(part);
+        }
+    }
+}

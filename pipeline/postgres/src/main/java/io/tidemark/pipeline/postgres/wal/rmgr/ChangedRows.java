@@ -1,0 +1,75 @@
+package io.tidemark.pipeline.postgres.wal.rmgr;
+
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * Tells from a commit which rows of system catalogs its transaction has changed. A commit has a message to the caches for each
+ * of them, with the hash of the row's key.
+ *
+ * <p>Source: PostgreSQL 15 to 19, storage/sinval.h, SharedInvalCatcacheMsg; common/hashfn.h, murmurhash32.
+ */
+final class ChangedRows {
+
+    private static final int MESSAGE_BYTES = 16;
+
+    /** SHAREDINVALRELCACHE_ID. Such a message has an OID in place of the hash. */
+    private static final int RELATION_CACHE = -2;
+
+    private ChangedRows() {}
+
+    /** Returns a test by OID whether the transaction has inserted, updated or deleted the row of an object. */
+    static LongPredicate objects(WalRecord record, long database) {
+        Set<Integer> hashes = of(record, database).stream().map(Message::hash).collect(Collectors.toSet());
+        return oid -> hashes.contains(hash((int) oid));
+    }
+
+    /** Returns the OIDs of the relations whose definition the transaction has changed. */
+    static Set<Long> relations(WalRecord record, long database) {
+        return all(record, database).stream()
+                .filter(message -> message.cache() == RELATION_CACHE)
+                .map(message -> Integer.toUnsignedLong(message.hash()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Tells one cache that the row with this hash of its key has changed. */
+    record Message(int cache, int hash) {}
+
+    /** Returns the messages about rows of one database, in their order; none if the record is no commit. */
+    static List<Message> of(WalRecord record, long database) {
+        // Messages of other kinds have a negative number in their first byte.
+        return all(record, database).stream()
+                .filter(message -> message.cache() >= 0)
+                .toList();
+    }
+
+    private static List<Message> all(WalRecord record, long database) {
+        if (!(MainData.of(record) instanceof XactData.Commit)) {
+            return List.of();
+        }
+        List<Message> found = new ArrayList<>();
+        Fields in = new Fields(record.mainData());
+        int messages = XactReader.untilInvalidations(record, in);
+        for (int i = 0; i < messages; i++) {
+            int cache = (byte) in.number("cache");
+            long ofDatabase = in.unsigned("database");
+            int hash = in.number("hash");
+            in.skip("padding", MESSAGE_BYTES - 12);
+            if (ofDatabase == database) {
+                found.add(new Message(cache, hash));
+            }
+        }
+        return found;
+    }
+
+    /** The last step of MurmurHash3. */
+    static int hash(int oid) {
+        int mixed = (oid ^ oid >>> 16) * 0x85ebca6b;
+        mixed = (mixed ^ mixed >>> 13) * 0xc2b2ae35;
+        return mixed ^ mixed >>> 16;
+    }
+}

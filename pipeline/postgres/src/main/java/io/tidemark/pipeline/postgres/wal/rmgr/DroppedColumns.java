@@ -1,0 +1,71 @@
+package io.tidemark.pipeline.postgres.wal.rmgr;
+
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Tells from a commit whether its transaction has dropped a column. DROP COLUMN gives the column a name with its number. The commit
+ * then has two messages in a row for one cache: with the hash of the table and the old name, and with that of the table and the new name.
+ *
+ * <p>Source: PostgreSQL 15 to 19, utils/cache/catcache.c, PrepareToInvalidateCacheTuple; catalog/heap.c, RemoveAttributeById;
+ * common/hashfn.c, hash_bytes.
+ */
+final class DroppedColumns {
+    private static final int MOST_COLUMNS = 1600;
+    private static final int STEP = 12;
+    private static final int[] MIXING = {4, 6, 8, 16, 19, 4};
+    private static final int[] FINISHING = {14, 11, 25, 16, 4, 14, 24};
+
+    private static final Set<Integer> NEW_NAMES = IntStream.rangeClosed(1, MOST_COLUMNS)
+            .mapToObj(number -> hash(("........pg.dropped." + number + "........").getBytes(StandardCharsets.US_ASCII)))
+            .collect(Collectors.toUnmodifiableSet());
+
+    private DroppedColumns() {}
+
+    static boolean include(WalRecord record, long database, long table, byte[] column) {
+        int ofTable = ChangedRows.hash((int) table);
+        ChangedRows.Message before = null;
+        for (ChangedRows.Message message : ChangedRows.of(record, database)) {
+            if (before != null
+                    && before.cache() == message.cache()
+                    && NEW_NAMES.contains(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE))
+                    && Integer.rotateRight(before.hash() ^ ofTable, Byte.SIZE) == hash(column)) {
+                return true;
+            }
+            before = message;
+        }
+        return false;
+    }
+
+    /** Bob Jenkins's lookup3, as PostgreSQL has it on a little-endian processor. */
+    private static int hash(byte[] name) {
+        int[] state = new int[3];
+        Arrays.fill(state, 0x9e3779b9 + name.length + 3_923_095);
+        ByteBuffer in = ByteBuffer.wrap(Arrays.copyOf(name, name.length / STEP * STEP + STEP))
+                .order(ByteOrder.LITTLE_ENDIAN);
+        while (in.remaining() > STEP) {
+            for (int i = 0; i < state.length; i++) {
+                state[i] += in.getInt();
+            }
+            for (int i = 0; i < MIXING.length; i++) {
+                int last = (i + 2) % 3;
+                state[i % 3] = (state[i % 3] - state[last]) ^ Integer.rotateLeft(state[last], MIXING[i]);
+                state[last] += state[(i + 1) % 3];
+            }
+        }
+        state[0] += in.getInt();
+        state[1] += in.getInt();
+        state[2] += in.getInt() << Byte.SIZE;
+        for (int i = 0; i < FINISHING.length; i++) {
+            int other = state[(i + 1) % 3];
+            state[(i + 2) % 3] = (state[(i + 2) % 3] ^ other) - Integer.rotateLeft(other, FINISHING[i]);
+        }
+        return state[2];
+    }
+}

@@ -1,0 +1,21 @@
+package io.tidemark.pipeline.postgres.wal.rmgr;
+
+import io.tidemark.pipeline.postgres.wal.RmgrId;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+
+/** The content of a record's main data. */
+public sealed interface MainData permits XlogData, XactData, ObjectData, TdeData, NotRead {
+
+    /** Reads the main data of a record. Never fails: the result is a {@link NotRead} if the data cannot be read. */
+    static MainData of(WalRecord record) {
+        RmgrId resourceManager = record.resourceManager();
+        if (!MainDataReaders.know(resourceManager)) {
+            return NotRead.of(record, NotRead.Reason.OTHER_RESOURCE_MANAGER, "");
+        }
+        if (!record.isMainDataWhole()) {
+            return NotRead.of(
+                    record, NotRead.Reason.TOO_LONG, record.mainDataLength() + " bytes of main data, not held whole");
+        }
+        return MainDataReaders.read(record);
+    }
+}

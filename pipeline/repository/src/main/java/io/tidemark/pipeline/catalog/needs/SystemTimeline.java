@@ -1,7 +1,0 @@
-package io.tidemark.pipeline.catalog.needs;
-
-import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-
-/** A timeline of one system. */
-public record SystemTimeline(SystemIdentifier system, TimelineId timeline) {}

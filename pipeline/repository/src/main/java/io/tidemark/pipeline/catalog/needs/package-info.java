@@ -1,9 +1,0 @@
-/**
- * Says which backups and which WAL a wanted recovery window needs. It does no I/O.
- * Start with {@link io.tidemark.pipeline.catalog.needs.WindowNeeds}.
- * Flow: DatedBackup and KnownTimeline -> WindowNeeds -> WalStretch.
- */
-@NullMarked
-package io.tidemark.pipeline.catalog.needs;
-
-import org.jspecify.annotations.NullMarked;

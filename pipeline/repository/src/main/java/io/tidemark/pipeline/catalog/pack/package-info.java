@@ -1,9 +1,0 @@
-/**
- * Reads packs, which contain the chunks of a backup's files. Never writes.
- * Start with {@link io.tidemark.pipeline.catalog.pack.PackReader}.
- * Source: docs/FORMAT.md.
- */
-@NullMarked
-package io.tidemark.pipeline.catalog.pack;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.tidemark.pipeline.catalog.manifest;
-
-import org.jspecify.annotations.NullMarked;

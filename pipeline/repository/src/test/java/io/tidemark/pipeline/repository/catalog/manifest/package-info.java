@@ -1,0 +1,4 @@
+@NullMarked
+package io.tidemark.pipeline.repository.catalog.manifest;
+
+import org.jspecify.annotations.NullMarked;

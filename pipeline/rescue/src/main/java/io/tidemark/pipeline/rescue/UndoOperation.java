@@ -1,0 +1,110 @@
+package io.tidemark.pipeline.rescue;
+
+import io.tidemark.pipeline.base.config.RehearsalRules;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.rescue.undo.LoggedTransaction;
+import io.tidemark.pipeline.rescue.undo.RowTrail;
+import io.tidemark.pipeline.rescue.undo.Undo;
+import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.search.before.UndoneStatement;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the script that reverses one transaction. It recovers two scratch copies, one after the other, so it needs the room of one. */
+public record UndoOperation(
+        Site site,
+        RestoreOperation restore,
+        RehearsalRules rules,
+        RescueObserver audience,
+        CopyScope scope,
+        RefusalHints wayOut) {
+    /** An undo keeps its downloads if the disk has room for three copies: the restored files, the downloads, and the replayed WAL. */
+    private static final int COPIES_FOR_DOWNLOADS = 3;
+
+    /**
+     * What was written, and from which backup.
+     *
+     * @param restoredBytes the size of the files that came back with their content, in one copy
+     * @param wholeDatabase why the whole database was restored; null if it was not
+     */
+    public record Undone(
+            @Json.Inline Undo.Written written,
+            String repository,
+            BackupLabel backup,
+            long restoredBytes,
+            @Json.IfPresent @Nullable String wholeDatabase) {}
+
+    public static void requireRows(UndoneStatement statement) {
+        if (statement.rows().isEmpty()) {
+            throw new RefusedForSafety(
+                    "--undo reverses changes of rows, and cannot bring back what was dropped or truncated",
+                    "leave --undo out, and add --table NAME: the file then has the whole table as it was before");
+        }
+    }
+
+    /** @param request its target is just before the commit of the transaction */
+    public Undone run(RestoreRequest request, long xid, Undo.Request asked) {
+        asked.file().requireWritable();
+        PartialCopy small = new PartialCopy(scope, audience, wayOut, site.cpu());
+        return small.run(() -> run(small, request, xid, asked));
+    }
+
+    private Undone run(PartialCopy small, RestoreRequest request, long xid, Undo.Request asked) {
+        try (ScratchCopy before = new ScratchCopy(site, restore, rules, audience);
+                RowTrail trail = new RowTrail(before.place().root())) {
+            RestorePlan whole = before.planForExport(request, asked.file()::requirePlaintextAllowed);
+            LoggedTransaction transaction =
+                    LoggedTransaction.find(whole, xid, whole.draft().replayEnd().plus(-1), trail);
+            if (!transaction.commit().equals(whole.draft().stop().reached())) {
+                throw new RefusedForSafety(
+                        "recovery would not stop at the commit of transaction " + xid + ", at " + transaction.commit(),
+                        "name the transaction itself: --xid " + xid);
+            }
+            RestorePlan plan = small.narrowed(
+                    whole,
+                    search -> asked.tables().isEmpty()
+                            ? transaction.holes(search)
+                            : search.besidesTables(asked.tables()));
+            Path program = before.requirePossible(plan);
+            try (Undo undo = new Undo(
+                    transaction, trail, plan.draft().system().system(), asked, before.place(), site.random())) {
+                Supplier<ScratchCopy.Opened> both = () -> {
+                    try (ScratchCopy after = new ScratchCopy(site, restore, rules, audience)) {
+                        RestorePlan later = after.planForRows(justAfter(request, plan, transaction));
+                        undo.readAfter(
+                                after.open(later.with(plan.holes()), program).server());
+                    }
+                    return before.open(plan, program);
+                };
+                ScratchCopy.Opened opened = before.place()
+                        .forDownloads(COPIES_FOR_DOWNLOADS * plan.bytesOnDisk())
+                        .map(directory -> restore.downloadingOnce(directory, both))
+                        .orElseGet(both);
+                RestorePlan done = opened.running().plan();
+                return new Undone(
+                        undo.readBefore(opened.server()),
+                        done.source().name(),
+                        done.backup(),
+                        done.bytesOnDisk(),
+                        small.whyWhole());
+            }
+        }
+    }
+
+    private static RestoreRequest justAfter(RestoreRequest request, RestorePlan before, LoggedTransaction transaction) {
+        return request.with(request.goal()
+                        .withTarget(new RecoveryTarget.Position(transaction.commit()))
+                        .withInclusion(RecoveryGoal.Inclusion.INCLUSIVE))
+                .withSystem(before.draft().system().system())
+                .withTimeline(before.draft().path().timeline())
+                .withBackup(before.backup());
+    }
+}

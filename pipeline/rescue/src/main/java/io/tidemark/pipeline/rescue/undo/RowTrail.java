@@ -1,0 +1,184 @@
+package io.tidemark.pipeline.rescue.undo;
+
+import io.tidemark.crypto.postgres.ForkNumber;
+import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.postgres.wal.BlockReference;
+import io.tidemark.pipeline.postgres.wal.RmgrId;
+import io.tidemark.pipeline.postgres.wal.RowChange;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Follows each row through the records of one transaction, from the place of its old version to that of its last one. So a row stays
+ * one row when its key changes, or when it moves to another partition. A place is one number for file, page and line. Blocks.
+ *
+ * <p>Source: PostgreSQL 15 to 19, src/include/access/heapam_xlog.h.
+ */
+public final class RowTrail implements AutoCloseable {
+    /** The origin of a row that the transaction has inserted. */
+    static final long INSERTED = -1;
+
+    /** The origin of a row whose way the WAL does not show. */
+    static final long UNKNOWN = -2;
+
+    /** Stands in a step for the new place of a row that has left its partition. */
+    private static final long MOVED = -3;
+
+    /** Stands there for an insert that ON CONFLICT has taken back. The row of another transaction may then get its place. */
+    private static final long TAKEN_BACK = -4;
+
+    private static final int LINE_BITS = 12;
+    private static final int FILE_SHIFT = Integer.SIZE + LINE_BITS;
+    private static final int OLD_LINE_AT = 4;
+    private static final int NEW_LINE_AT = 12;
+    private static final int LINES_AT = 4;
+    private static final int OLD_PAGE = 1;
+    private static final int MAKES_THE_PAGE = 0x80;
+
+    private final Path directory;
+    private final Map<RelFileLocator, Integer> files = new HashMap<>();
+
+    /** Two numbers for each step: from where, and to where. */
+    private final NumberFile steps;
+
+    /** @param directory for files that have no values of rows */
+    public RowTrail(Path directory) {
+        this.directory = directory;
+        this.steps = new NumberFile(directory.resolve("steps"));
+    }
+
+    long place(RelFileLocator file, long page, int line) {
+        return number(file) << FILE_SHIFT | page << LINE_BITS | line;
+    }
+
+    private long number(RelFileLocator file) {
+        return files.computeIfAbsent(file, any -> files.size() + 1);
+    }
+
+    private long place(BlockReference block, int line) {
+        return place(block.relation(), block.block(), line);
+    }
+
+    /** Takes the next record of the transaction, or of a committed subtransaction. */
+    void add(WalRecord record) {
+        RowChange change = RowChange.of(record);
+        if (change == null) {
+            return;
+        }
+        ByteBuffer main = record.mainData().slice().order(ByteOrder.LITTLE_ENDIAN);
+        BlockReference page = record.blocks().get(0);
+        if (change.isMove() || change.rows() < 0) {
+            step(place(page, main.getShort(OLD_LINE_AT)), change.isMove() ? MOVED : TAKEN_BACK);
+        } else if (change.kind() == RowChange.Kind.UPDATED) {
+            BlockReference old = record.blocks().stream()
+                    .filter(block -> block.id() == OLD_PAGE && block.fork() == ForkNumber.MAIN)
+                    .findFirst()
+                    .orElse(page);
+            step(place(old, main.getShort(OLD_LINE_AT)), place(page, main.getShort(NEW_LINE_AT)));
+        } else if (change.kind() == RowChange.Kind.INSERTED
+                && record.resourceManager().equals(RmgrId.HEAP)) {
+            step(INSERTED, place(page, main.getShort(0)));
+        } else if (change.kind() == RowChange.Kind.INSERTED) {
+            boolean isNewPage = (record.operation() & MAKES_THE_PAGE) != 0;
+            for (int i = 0; i < change.rows(); i++) {
+                step(INSERTED, place(page, isNewPage ? i + 1 : main.getShort(LINES_AT + i * Short.BYTES)));
+            }
+        }
+    }
+
+    private void step(long from, long to) {
+        steps.add(from);
+        steps.add(to);
+    }
+
+    /** Returns a number that is not below that of the versions that the transaction has written. */
+    long versions() {
+        return steps.size() / 2;
+    }
+
+    /**
+     * Returns the origin of each version that the transaction has written: the place of the row before it, {@link #INSERTED} or {@link
+     * #UNKNOWN}.
+     *
+     * @param moves is told from which partition to which each row has moved
+     */
+    NumberMap origins(List<UndoTable> tables, BiConsumer<UndoTable, UndoTable> moves) {
+        Map<Long, UndoTable> byFile = new HashMap<>();
+        tables.stream().filter(UndoTable::isOfUser).forEach(table -> byFile.put(number(table.file()), table));
+        Set<Long> doubtful = withDoubtfulMoves(byFile);
+        NumberMap origins = new NumberMap(directory.resolve("origins"), versions());
+        // The insert of a move is the next one in the same partitioned table.
+        Map<Long, Deque<Move>> moving = new HashMap<>();
+        each(byFile, (table, from, to) -> {
+            if (to == TAKEN_BACK) {
+                origins.put(from, from);
+                return;
+            }
+            long earlier = from == INSERTED ? INSERTED : origins.get(from);
+            long origin = earlier == NumberMap.NONE ? from : earlier;
+            Deque<Move> open = moving.computeIfAbsent(table.tree().root(), any -> new ArrayDeque<>());
+            if (to == MOVED) {
+                open.push(new Move(table, origin));
+                return;
+            }
+            if (from == INSERTED && !open.isEmpty()) {
+                Move move = open.pop();
+                moves.accept(move.from(), table);
+                origin = move.origin();
+            }
+            origins.put(to, from == INSERTED && doubtful.contains(table.tree().root()) ? UNKNOWN : origin);
+        });
+        return origins;
+    }
+
+    private record Move(UndoTable from, long origin) {}
+
+    /** Returns the partitioned tables in which a trigger may have come between the delete and the insert of a move. */
+    private Set<Long> withDoubtfulMoves(Map<Long, UndoTable> byFile) {
+        Map<Long, Long> surplus = new HashMap<>();
+        Set<Long> doubtful = new HashSet<>();
+        each(byFile, (table, from, to) -> {
+            if (table.tree().hasInsertTrigger() && (from == INSERTED || to == MOVED)) {
+                surplus.merge(table.tree().root(), to == MOVED ? -1L : 1L, Long::sum);
+                if (to == MOVED) {
+                    doubtful.add(table.tree().root());
+                }
+            }
+        });
+        doubtful.removeIf(root -> surplus.getOrDefault(root, 0L) == 0);
+        return doubtful;
+    }
+
+    private interface Step {
+        void take(UndoTable table, long from, long to);
+    }
+
+    private void each(Map<Long, UndoTable> byFile, Step action) {
+        var unused = steps.read(numbers -> {
+            while (numbers.hasNext()) {
+                long from = numbers.nextLong();
+                long to = numbers.nextLong();
+                UndoTable table = byFile.get((from == INSERTED ? to : from) >> FILE_SHIFT);
+                if (table != null) {
+                    action.take(table, from, to);
+                }
+            }
+            return byFile;
+        });
+    }
+
+    @Override
+    public void close() {
+        steps.close();
+    }
+}

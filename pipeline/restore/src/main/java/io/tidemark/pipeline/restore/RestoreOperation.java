@@ -1,0 +1,275 @@
+package io.tidemark.pipeline.restore;
+
+import static io.tidemark.pipeline.base.control.Await.await;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
+import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
+
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.event.Progress;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.keys.RootExpectation;
+import io.tidemark.pipeline.keys.TdeProviders;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.heads.LeavingNotice;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
+import io.tidemark.pipeline.repository.catalog.production.Production;
+import io.tidemark.pipeline.repository.catalog.production.SystemLife;
+import io.tidemark.pipeline.repository.catalog.production.SystemLives;
+import io.tidemark.pipeline.restore.draft.SystemChoice;
+import io.tidemark.pipeline.restore.files.RangeReading;
+import io.tidemark.pipeline.restore.history.Restorable;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.restore.run.Restore;
+import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.restore.tde.KeySources;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
+import io.tidemark.pipeline.search.before.Candidates;
+import io.tidemark.pipeline.search.before.TurningPoint;
+import io.tidemark.pipeline.search.before.UndoneStatement;
+import io.tidemark.sinks.StoreException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Restores a cluster into a new data directory: makes a plan, and carries it out. Repositories are opened when they are needed, and stay open until this is closed. */
+public final class RestoreOperation implements AutoCloseable {
+    private final Site site;
+    private final ClusterSettings cluster;
+    private final List<RepositorySettings> repositories;
+    private final @Nullable RootExpectation root;
+    private final List<Repository> opened = new CopyOnWriteArrayList<>();
+    private final Restore restore;
+    private final PrincipalKeyCreation creation;
+    private final KeptRanges ranges;
+    private @Nullable List<Restore.Offer> offers;
+    private SystemChoice.Stranger stranger = SystemChoice.Stranger.IGNORED;
+    private Consumer<String> noticeReader = notice -> {
+        throw new RefusedForSafety(
+                notice,
+                "configure the new repository. If you want the old data, `tidemark restore --despite-notice` restores it");
+    };
+
+    /**
+     * @param repositories to ask; empty for all
+     * @param root identity that the keysets must have, instead of the configured one; null for the configured one
+     * @param toCreate the principal keys that {@link #run} creates first, unless they exist
+     */
+    public RestoreOperation(
+            Site site,
+            ClusterSettings cluster,
+            List<String> repositories,
+            @Nullable RootExpectation root,
+            List<KeyChoice.Named> toCreate) {
+        this.site = site;
+        this.creation = new PrincipalKeyCreation(site, toCreate);
+        this.cluster = cluster;
+        this.root = root;
+        this.ranges = new KeptRanges(site.files());
+        List<String> carried = site.carriedConfiguration();
+        site.asOf().ifPresent(time -> carried.addAll(List.of(RestoreCommandLine.AS_OF, time.toString())));
+        // The options are asked for when the plan is written down. Then the repositories are open, so the accepted root
+        // is known.
+        RestoreCommandLine command = new RestoreCommandLine(
+                site.launcher().toAbsolutePath(),
+                () -> RestoreCommandLine.options(
+                        carried,
+                        cluster.name(),
+                        root == null || opened.isEmpty()
+                                ? null
+                                : opened.get(0).derivations().rootHex()));
+        this.repositories = site.configuration().repositories(repositories);
+        this.restore = new Restore(
+                site.clock(),
+                site.cpu(),
+                site.files(),
+                command,
+                keySources(),
+                RangeReading.of(site.configuration()),
+                site.events());
+    }
+
+    /** Returns how the request can be met. Writes nothing. */
+    public RestorePlan plan(RestoreRequest request) {
+        creation.requireOutside(request.destination().directory());
+        RestorePlan plan;
+        try {
+            plan = restore.plan(request.keeping(cluster.excluded()), offers(), systemChoice());
+        } catch (RefusedForSafety refused) {
+            // A target may be out of reach only because the cluster has moved.
+            showNotices();
+            throw refused;
+        }
+        showNotices();
+        return creation.announcedIn(plan);
+    }
+
+    /** @param reader gets the notice if the cluster has left every repository that answers. Without a reader, the plan fails */
+    public void onNotice(Consumer<String> reader) {
+        noticeReader = reader;
+    }
+
+    private void showNotices() {
+        awaitOptional(LeavingNotice.ofAll(opened.stream()
+                        .flatMap(this::noticeIfKnown)
+                        .map(Mono::<String>justOrEmpty)
+                        .toList()))
+                .ifPresent(noticeReader);
+    }
+
+    private Stream<Optional<String>> noticeIfKnown(Repository repository) {
+        try {
+            return Stream.of(awaitOptional(LeavingNotice.in(repository)));
+        } catch (StoreException away) {
+            if (opened.size() == 1) {
+                throw away;
+            }
+            return Stream.empty();
+        }
+    }
+
+    /** Makes the data directory count as production in later plans, even if no repository knows it. */
+    public void trustDataDirectory() {
+        stranger = SystemChoice.Stranger.PRODUCTION;
+    }
+
+    /** Today's data directory says nothing about an earlier state of a bucket. */
+    private SystemChoice systemChoice() {
+        return new SystemChoice(site.asOf().isPresent() ? null : localSystem(), stranger);
+    }
+
+    private @Nullable LocalSystem localSystem() {
+        return stranger == SystemChoice.Stranger.IGNORED
+                ? LocalSystem.in(cluster.dataDirectory())
+                : DataDirectorySystem.inUse(site, cluster);
+    }
+
+    /** Returns the request with a turning point as its target. The server is promoted, because a paused one would keep the locks of that transaction. */
+    public static RestoreRequest before(TurningPoint point, RestoreRequest asked) {
+        return asked.endingBefore(point.position())
+                .withSystem(point.system())
+                .withTimeline(
+                        asked.goal().timeline() == null
+                                ? point.along()
+                                : asked.goal().timeline());
+    }
+
+    /** Returns the systems in which a statement is searched: production, and then those before it. */
+    private List<SystemIdentifier> searchedSystems(RestoreRequest request) {
+        if (request.goal().system() != null) {
+            return List.of(request.goal().system());
+        }
+        List<SystemLives> all = new ArrayList<>();
+        for (Restore.Offer offer : offers()) {
+            try {
+                SystemChoice.Listed listed = SystemChoice.Listed.of(await(offer.opening()));
+                for (Restorable system : listed.systems()) {
+                    if (request.goal().backup() != null
+                            && system.inventory()
+                                    .manifests()
+                                    .containsKey(request.goal().backup())) {
+                        return List.of(system.system());
+                    }
+                }
+                all.add(listed.lives());
+            } catch (StoreException | TidemarkException away) {
+                // The search reports this, or refuses to go on without this repository.
+            }
+        }
+        Production production = systemChoice().production(all, (repository, away) -> {});
+        production.requireRestorable();
+        return Stream.concat(Stream.ofNullable(production.current()), production.predecessors().stream())
+                .map(SystemLife::system)
+                .toList();
+    }
+
+    /** @param anew gets each new plan if a repository fails and another one takes over */
+    public Restore.Done run(RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
+        List<String> created = creation.create(plan);
+        Restore.Done done = restore.run(plan, offers(), progress, anew);
+        return new Restore.Done(
+                done.plan(),
+                Stream.concat(done.remarks().stream(), SERVER.of(created).stream())
+                        .toList());
+    }
+
+    /** Runs steps that restore the same backup more than once. What they download is kept in a directory, which the caller removes. */
+    public <T> T downloadingOnce(Path directory, Supplier<T> steps) {
+        ranges.keepIn(directory);
+        try {
+            return steps.get();
+        } finally {
+            ranges.keepIn(null);
+        }
+    }
+
+    private List<Restore.Offer> offers() {
+        if (offers == null) {
+            offers = repositories.stream()
+                    .map(settings -> new Restore.Offer(
+                            settings.name(),
+                            settings.requirement(),
+                            opening(settings).doOnNext(opened::add).map(RestoreSource::of)))
+                    .toList();
+        }
+        return offers;
+    }
+
+    @Override
+    public void close() {
+        restore.close();
+        opened.forEach(Repository::close);
+    }
+
+    /** Finds the last moment before a statement; see {@link StatementSearch#find}. */
+    public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement, Candidates.Choice choice) {
+        return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request))
+                .find(statement, choice);
+    }
+
+    /**
+     * Relative paths of pg_tde's key providers start in the data directory of the original cluster, if that is on this host.
+     */
+    private KeySources keySources() {
+        return new KeySources(
+                site.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
+                site.configuration().keys().providers(),
+                creation::provider,
+                creation::ofOrigin,
+                site.random(),
+                site.files(),
+                creation.providers(),
+                cluster.dataDirectory());
+    }
+
+    public ClusterSettings cluster() {
+        return cluster;
+    }
+
+    /** Returns the repositories that this operation asks. */
+    public List<RepositorySettings> repositories() {
+        return repositories;
+    }
+
+    /** Opens one of them anew; the subscriber closes it. */
+    public Mono<Repository> opening(RepositorySettings settings) {
+        RepositoryAccess access = site.repositories(cluster);
+
+        return (root == null ? access : access.withRoot(root))
+                .open(settings.name(), settings.requirement(), ranges.over(site.store(cluster, settings)));
+    }
+}

@@ -1,0 +1,306 @@
+package io.tidemark.pipeline.search.before;
+
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitEach;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.postgres.wal.RowChange;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.names.DropSearch;
+import io.tidemark.pipeline.repository.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.repository.catalog.names.WantedName;
+import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
+import io.tidemark.pipeline.repository.catalog.rows.RowSearch;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.runtime.server.ServerAnswer;
+import io.tidemark.pipeline.search.find.ArchivedPath;
+import io.tidemark.pipeline.search.find.SearchEnd;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE, or for those that may have run a DELETE or an
+ * UPDATE. Searches along one timeline: the one that the user names, or the one that a restore to the newest moment follows.
+ */
+public final class TurningPointSearch {
+    private static final int MOST_OTHERS = 10;
+    private static final int MOST_NAMES = 5;
+
+    private final String repository;
+    private final ArchivedLog log;
+    private final ArchivedPath path;
+    private final DropSearch removals;
+    private final RowSearch rows;
+    private final SearchEnd end;
+
+    /** The removals that the search has passed, and whose objects have no known name. */
+    private final List<RemovedObjects> unnamed = new ArrayList<>();
+
+    private TurningPointSearch(
+            String repository,
+            ArchivedLog log,
+            ArchivedPath path,
+            Inventory inventory,
+            ServerAnswer server,
+            Scheduler cpu) {
+        this.end = SearchEnd.of(log, path, server);
+        this.repository = repository;
+        this.log = log;
+        this.path = path;
+        this.removals = new DropSearch(log, inventory, cpu);
+        this.rows = new RowSearch(log, inventory, path.spans(), cpu);
+    }
+
+    /**
+     * Returns the position before the statement. Fails with {@link StatementAbsent} if no transaction matches; its message
+     * names similar objects.
+     *
+     * @param systems where to search, in this order; empty if the repository has only one. A DELETE or an UPDATE is searched only in the first
+     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
+     */
+    public static TurningPoint find(
+            Repository repository,
+            List<SystemIdentifier> systems,
+            Along asked,
+            UndoneStatement statement,
+            Candidates.Choice choice,
+            Scheduler cpu) {
+        TurningPointSearch search = null;
+        try {
+            search = in(repository, systems.isEmpty() ? null : systems.get(0), asked, cpu);
+            return search.find(statement, choice);
+        } catch (StatementAbsent absent) {
+            if (systems.size() < 2 || statement.rows().isPresent()) {
+                throw absent;
+            }
+            TurningPoint earlier;
+            try {
+                earlier = find(repository, systems.subList(1, systems.size()), asked, statement, choice, cpu);
+            } catch (StatementAbsent neither) {
+                absent.refusal().addSuppressed(neither.refusal());
+                throw absent;
+            }
+            if (search != null) {
+                search.requireNoLaterOne(
+                        statement,
+                        Lsn.INVALID,
+                        "--system-identifier " + earlier.system()
+                                + " searches only the WAL from before the major upgrade, which has the one that was found");
+            }
+            return earlier;
+        }
+    }
+
+    /**
+     * The timeline that is searched.
+     *
+     * @param timeline null for the newest one
+     * @param chosen whether the user has asked for it, so that it does not matter if another one was in use beside it
+     * @param server has said where its own WAL ends
+     */
+    public record Along(@Nullable TimelineId timeline, boolean chosen, ServerAnswer server) {}
+
+    private static TurningPointSearch in(
+            Repository repository, @Nullable SystemIdentifier system, Along asked, Scheduler cpu) {
+        Supplier<StatementAbsent> noWal = () -> new StatementAbsent(new RefusedForSafety(
+                repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
+                        + ", so the statement cannot be found",
+                "`tidemark info` shows what the repository has"));
+        ArchivedLog log = awaitOptional(ArchivedLog.of(repository, system)).orElseThrow(noWal);
+        List<LogSpan> spans = ArchivedPath.spans(log, asked.timeline());
+        if (spans.size() > 1 && !asked.chosen()) {
+            TimelinesInUse inUse = new RecoveryReader(new Inventory(repository, log.system())).inUse();
+            if (inUse.isUndecided()) {
+                throw ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of());
+            }
+        }
+        return of(repository.name(), log, spans, asked.timeline(), asked.server(), cpu)
+                .orElseThrow(noWal);
+    }
+
+    /**
+     * Returns the search; empty if there is no WAL.
+     *
+     * @param timeline null for the newest one that is not abandoned
+     */
+    static Optional<TurningPointSearch> of(
+            String repository,
+            ArchivedLog log,
+            List<LogSpan> spans,
+            @Nullable TimelineId timeline,
+            ServerAnswer server,
+            Scheduler cpu) {
+        Inventory inventory = new Inventory(log.objects(), log.system());
+        return ArchivedPath.all(
+                        log,
+                        inventory,
+                        spans.stream()
+                                .filter(span ->
+                                        timeline == null || span.timeline().compareTo(timeline) <= 0)
+                                .toList())
+                .stream()
+                .filter(path -> timeline == null || path.timeline().equals(timeline))
+                .findFirst()
+                .map(path -> new TurningPointSearch(repository, log, path, inventory, server, cpu));
+    }
+
+    TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
+        try {
+            return search(statement, choice);
+        } catch (StatementAbsent absent) {
+            throw new StatementAbsent(withEnd(absent.refusal()));
+        } catch (RefusedForSafety refused) {
+            throw withEnd(refused);
+        }
+    }
+
+    private RefusedForSafety withEnd(RefusedForSafety refused) {
+        return end.caveat() == null
+                ? refused
+                : new RefusedForSafety(
+                        String.valueOf(refused.getMessage()),
+                        Stream.concat(refused.details().stream(), Stream.of("searched " + end.words()))
+                                .toList(),
+                        refused.hint().orElseThrow(() -> refused));
+    }
+
+    private TurningPoint search(UndoneStatement statement, Candidates.Choice choice) {
+        Optional<RowChange.Kind> kind = statement.rows();
+        if (kind.isEmpty()) {
+            return newestRemoval(statement);
+        }
+        Candidates candidates = new CandidateSearch(repository, log, path, rows).find(statement, kind.get());
+        RemovedObjects chosen = candidates.isCertain() ? candidates.listed().get(0) : choice.of(candidates);
+        return withLaterCommits(chosen, chosen.lsn(), List.of());
+    }
+
+    private TurningPoint newestRemoval(UndoneStatement statement) {
+        List<LogSpan> way = path.spans();
+        String column = statement.column();
+        Stream<RemovedObjects> matching = column == null
+                ? removals.newestFirst(way, statement.wanted(), unnamed::add).filter(statement::isOf)
+                : removals.newestOfColumn(way, statement.wanted(), column).stream();
+        List<TurningPoint.Other> found = matching.limit(1 + MOST_OTHERS)
+                .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
+                .toList();
+        Lsn newest = found.isEmpty() ? Lsn.INVALID : found.get(0).position();
+        // A segment that could not be read may hold a later statement of the same kind, or the only one.
+        Optional<TidemarkException> skipped = log.firstUnreadable(
+                segment -> segment.end(path.size()).isAfter(newest),
+                "may hold " + (found.isEmpty() ? "the " : "a later ") + statement + ", and",
+                found.isEmpty()
+                        ? "--time or --lsn restores to a point in the WAL before it"
+                        : "--lsn " + newest + " --exclusive restores to just before the last one that was found");
+        if (skipped.isPresent()) {
+            throw skipped.get();
+        }
+        if (found.isEmpty()) {
+            throw new StatementAbsent(new RefusedForSafety(
+                    "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
+                            + way.get(0).first() + " to "
+                            + way.get(way.size() - 1).last(),
+                    column != null
+                            ? "check the names of the table and the column. If it has just happened, run SELECT pg_catalog.pg_switch_wal() on the server, so that it is archived"
+                            : hint(
+                                    statement,
+                                    removals.newestFirst(way, WantedName.ANY)
+                                            .limit(1000)
+                                            .toList())));
+        }
+        requireNoLaterOne(
+                statement,
+                newest,
+                "--lsn " + newest + " --exclusive instead of --before restores to just before the one that was found");
+        return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
+    }
+
+    /** Fails if the WAL after the newest match has a gap, or removes something whose name is not known. */
+    private void requireNoLaterOne(UndoneStatement statement, Lsn newest, String hint) {
+        Stream.concat(
+                        unnamed.stream()
+                                .filter(one -> statement.isOf(one) && one.lsn().isAfter(newest))
+                                .map(one -> "transaction " + one.xid() + " has "
+                                        + one.objects().get(0).how() + " "
+                                        + one.objects().get(0) + ", at "
+                                        + removals.lastPositionWith(path.spans(), one)),
+                        rows.gapsFrom(newest).stream())
+                .findFirst()
+                .ifPresent(doubt -> {
+                    throw new RefusedForSafety(
+                            "a " + statement + " was found, but there may be a later one: " + doubt, hint);
+                });
+    }
+
+    /** Counts the transactions that were committed after a position, without the one that removed the object. */
+    private TurningPoint withLaterCommits(RemovedObjects removed, Lsn position, List<TurningPoint.Other> others) {
+        AtomicLong later = new AtomicLong();
+        AtomicReference<@Nullable Instant> until = new AtomicReference<>();
+        BiConsumer<Long, Instant> add = (commits, last) -> {
+            later.addAndGet(commits);
+            until.updateAndGet(known -> known == null || last.isAfter(known) ? last : known);
+        };
+        awaitEach(log.forwards(path.between(position, LogSpan.END), facts -> facts.ends() != null), found -> {
+            LogFacts.Ends ends = requireNonNull(found.facts().ends());
+            // The records around the removal are read one by one. The commit of a DROP DATABASE can be in the next
+            // segment.
+            if (!found.segment().start(path.size()).isAfter(removed.segment().end(path.size()))) {
+                awaitDone(log.records(found.segment(), record -> {
+                    if (!record.start().lsn().isBefore(position)
+                            && !record.start().lsn().equals(removed.lsn())
+                            && record.xid() != removed.xid()
+                            && MainData.of(record) instanceof XactData.Commit commit) {
+                        add.accept(1L, commit.completion().time());
+                    }
+                }));
+            } else if (ends.commits() > 0) {
+                add.accept(ends.commits(), ends.to());
+            }
+        });
+        return new TurningPoint(
+                repository, log.system(), removed, position, path.timeline(), later.get(), until.get(), others, end);
+    }
+
+    private static String hint(UndoneStatement statement, List<RemovedObjects> all) {
+        String names = all.stream()
+                .flatMap(one -> one.objects().stream()
+                        .filter(object -> object.name() != null)
+                        .map(object -> new Near(
+                                statement.wanted().distance(object),
+                                object.how() + " " + (one.isDatabase() ? "database " : "") + object)))
+                .sorted(Comparator.comparingInt(Near::distance))
+                .map(Near::text)
+                .distinct()
+                .limit(MOST_NAMES)
+                .collect(Collectors.joining(", "));
+        return names.isEmpty()
+                ? "nothing was dropped or truncated there; `tidemark wal find` shows commits and restore points"
+                : "there were: " + names + "; `tidemark wal find --dropped` lists all";
+    }
+
+    /** A removed object, with the distance between its name and the one that was searched for. */
+    private record Near(int distance, String text) {}
+}

@@ -1,0 +1,33 @@
+package io.tidemark.pipeline.search.find;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.repository.catalog.rows.CommittedRows;
+import io.tidemark.pipeline.repository.catalog.rows.TableRows;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A committed transaction that changed rows of the table that was searched for.
+ *
+ * @param at where its commit record begins, on the timeline that wrote it
+ * @param along the timeline that a restore must follow to reach it; null if there is only one possible timeline
+ */
+public record TableChange(
+        CommittedRows rows, WalLocation at, @Nullable TimelineId along) {
+
+    /** The same as JSON shows it among events. */
+    public record Shown(String event, Instant time, long timeline, Lsn lsn, long xid, List<TableRows.Shown> tables) {}
+
+    public Shown shown() {
+        return new Shown(
+                "rows",
+                rows.time(),
+                at.timeline().number(),
+                at.lsn(),
+                rows.xid(),
+                rows.tables().stream().map(TableRows::shown).toList());
+    }
+}

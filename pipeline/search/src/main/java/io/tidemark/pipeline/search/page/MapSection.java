@@ -1,0 +1,282 @@
+package io.tidemark.pipeline.search.page;
+
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.search.timeline.LaneRow;
+import io.tidemark.pipeline.search.timeline.RecoveryMap;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Backup;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Gap;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.RestorePoint;
+import io.tidemark.pipeline.search.timeline.RecoveryMap.Span;
+import io.tidemark.pipeline.search.timeline.RepositoryMap;
+import io.tidemark.pipeline.search.timeline.RestoreLines;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Writes the page's section for one repository: what can be restored, the picture, and the same facts as tables. */
+final class MapSection {
+    private static final int MOST_OPEN = 3;
+
+    private final RepositoryMap repository;
+    private final Markup out;
+    private final boolean isServed;
+
+    /** @param isServed whether anybody on the host can read the page. It then has no messages of errors, which name paths and addresses */
+    MapSection(RepositoryMap repository, Markup out, boolean isServed) {
+        this.isServed = isServed;
+        this.repository = repository;
+        this.out = out;
+    }
+
+    void write() {
+        RecoveryMap map = repository.map();
+        out.open("section", "class", "repository");
+        out.open("header")
+                .open("h1")
+                .element("bdi", repository.cluster())
+                .close()
+                .open("p", "class", "soft")
+                .text("repository ")
+                .element("bdi", repository.repository());
+        if (map != null) {
+            out.text(", read on " + PageTime.inWords(map.at()) + " UTC");
+        }
+        out.close().close();
+        if (repository.problem() != null) {
+            say(repository.problem(), "problem");
+        }
+        if (map != null) {
+            write(map);
+        }
+        out.close();
+    }
+
+    private void write(RecoveryMap map) {
+        answer(map);
+        map.production().warning().ifPresent(warning -> say("Warning: " + warning, "problem"));
+        if (map.lanes().isEmpty()) {
+            return;
+        }
+        RestoreLines commands = new RestoreLines(repository.hints(), map);
+        facts(map);
+        out.open("figure");
+        for (Screen screen : Screen.values()) {
+            new TimelinePicture(map, commands, screen.width, out).draw(screen.word);
+        }
+        legend();
+        readout(map, commands);
+        out.close();
+        int older = map.lanes().size() - TimelinePicture.MOST_LANES;
+        if (older > 0) {
+            out.element(
+                    "p",
+                    "The picture has the newest timelines. Older ones are in the tables: " + older,
+                    "class",
+                    "doubt");
+        }
+        map.damage().stream()
+                .map(damage -> isServed ? "an object that a restore needs" : damage)
+                .distinct()
+                .forEach(damage ->
+                        say("Damaged: " + damage + ". Take a backup, then run `tidemark verify`.", "problem"));
+        map.doubts()
+                .forEach(doubt -> say(
+                        isServed ? doubt.subject() + ". `tidemark timeline` says more." : doubt.toString(), "doubt"));
+        tables(map, commands);
+    }
+
+    /** Writes a paragraph that may name a command. */
+    private void say(String message, String style) {
+        out.element("p", repository.hints().onPage(message), "class", style);
+    }
+
+    /**
+     * The picture is drawn once for each width of screen. If the browser scaled one picture, its text would be too small or too
+     * large.
+     */
+    private enum Screen {
+        PHONE("phone", 368),
+        TABLET("tablet", 700),
+        DESK("desk", 1180);
+
+        private final String word;
+        private final int width;
+
+        Screen(String word, int width) {
+            this.word = word;
+            this.width = width;
+        }
+    }
+
+    private void answer(RecoveryMap map) {
+        Optional<Span> newest = map.newest();
+        if (newest.isPresent()) {
+            Instant since =
+                    RecoveryWindow.firstSecond(newest.get().from(), newest.get().until());
+            out.open("p", "class", "answer")
+                    .text("Every moment from ")
+                    .element("strong", PageTime.inWords(since))
+                    .text(" to ")
+                    .element("strong", PageTime.inWords(newest.get().until()))
+                    .text(" can be restored.")
+                    .close();
+        } else if (map.lanes().isEmpty()) {
+            out.element("p", "Nothing is archived or backed up yet.", "class", "answer");
+        } else {
+            say("The newest timeline cannot be restored. Run `tidemark backup`.", "answer bad");
+        }
+    }
+
+    private void facts(RecoveryMap map) {
+        out.open("dl", "class", "facts");
+        map.lastCommit().ifPresent(commit -> fact("Last commit", ago(map, commit), PageTime.exact(commit)));
+        map.ownLanes()
+                .flatMap(lane -> lane.backups().stream())
+                .filter(backup -> backup.expiring() == null)
+                .max(Comparator.comparing(Backup::end))
+                .ifPresent(backup -> fact("Newest backup", ago(map, backup.end()), PageTime.exact(backup.end())));
+        List<Gap> gaps =
+                map.lanes().stream().flatMap(lane -> lane.gaps().stream()).toList();
+        fact(
+                "Gaps in the WAL",
+                gaps.isEmpty() ? "none" : "" + gaps.size(),
+                gaps.isEmpty()
+                        ? "nothing is missing"
+                        : "the last on "
+                                + PageTime.exact(gaps.get(gaps.size() - 1).from()));
+        List<RestorePoint> points = map.lanes().stream()
+                .flatMap(lane -> lane.pointsOfUsers().stream())
+                .sorted(Comparator.comparing(RestorePoint::at))
+                .toList();
+        fact(
+                "Restore points",
+                points.isEmpty() ? "none" : "" + points.size(),
+                points.isEmpty()
+                        ? "moments with a name"
+                        : "the last on "
+                                + PageTime.exact(points.get(points.size() - 1).at()));
+        Rehearsal last = map.rehearsals().last();
+        fact(
+                "Last rehearsal",
+                last == null ? "none" : ago(map, last.finished()),
+                last == null
+                        ? repository.hints().onPage("run `tidemark rehearse`")
+                        : last.passed() ? last.verdict() : "FAILED");
+        out.close();
+        if (last != null && !last.passed()) {
+            say(
+                    "The last rehearsal has failed: "
+                            + (isServed ? "tidemark daemon status says why." : last.problem()),
+                    "problem");
+        }
+    }
+
+    private static String ago(RecoveryMap map, Instant moment) {
+        Duration since = Duration.between(moment, map.at());
+        return since.toSeconds() < 2 ? "just now" : PageTime.length(since) + " ago";
+    }
+
+    private void fact(String name, String value, String more) {
+        out.open("div")
+                .element("dt", name)
+                .open("dd")
+                .element("strong", value)
+                .element("span", more)
+                .close()
+                .close();
+    }
+
+    private void legend() {
+        out.open("p", "class", "legend", "aria-hidden", "true");
+        legend("good", "can be restored");
+        legend("gap", "WAL is missing");
+        legend("life", "archived, but no backup leads there");
+        out.close();
+    }
+
+    private void legend(String kind, String words) {
+        out.open("span").empty("i", "class", kind).text(words).close();
+    }
+
+    /**
+     * Writes the line that shows details of the place under the pointer. The page's script fills it; without a script it shows
+     * the newest moment.
+     */
+    private void readout(RecoveryMap map, RestoreLines commands) {
+        out.open("figcaption", "class", "readout")
+                .element(
+                        "p",
+                        map.newest()
+                                .map(span -> "The newest moment, " + PageTime.exact(span.until()))
+                                .orElse("Point at a moment"),
+                        "class",
+                        "what")
+                .element("code", map.newest().isPresent() ? commands.latest() : "")
+                .close();
+    }
+
+    /**
+     * Writes a table for each timeline, the newest first, because most readers look for that one. Older timelines are folded.
+     */
+    private void tables(RecoveryMap map, RestoreLines commands) {
+        for (int i = map.lanes().size() - 1; i >= 0; i--) {
+            Lane lane = map.lanes().get(i);
+            String title = "Timeline " + lane.timeline().number()
+                    + (map.hasManySystems() ? ", system " + map.production().describe(lane.system()) : "");
+            if (map.lanes().size() - i <= MOST_OPEN) {
+                out.element("h2", title);
+                table(commands, lane);
+            } else {
+                out.open("details").element("summary", title);
+                table(commands, lane);
+                out.close();
+            }
+        }
+    }
+
+    private void table(RestoreLines commands, Lane lane) {
+        Fork fork = lane.fork();
+        if (fork != null) {
+            out.element(
+                    "p",
+                    "A server was promoted on " + PageTime.inWords(fork.promoted()) + ". It went on from timeline "
+                            + fork.parent().number() + " as that was at " + PageTime.exact(fork.left()) + ".",
+                    "class",
+                    "soft");
+        }
+        out.open("table").open("thead").open("tr");
+        for (String heading : new String[] {"When", "What", "Details"}) {
+            out.element("th", heading, "scope", "col");
+        }
+        out.close().close().open("tbody");
+        LaneRow.of(commands, lane).forEach(this::row);
+        out.close().close();
+    }
+
+    private void row(LaneRow row) {
+        Instant until = row.until();
+        out.open("tr", "class", row.kind().name().toLowerCase(Locale.ROOT)).open("td");
+        time(row.at());
+        if (until != null) {
+            out.text(" to").empty("br");
+            time(until);
+        }
+        out.close().element("td", row.kind()).open("td").element("bdi", row.detail());
+        if (!row.command().isEmpty()) {
+            out.empty("br").element("code", row.command());
+        }
+        out.close().close();
+    }
+
+    /** Writes a time that the browser may break only between date and time of day. */
+    private void time(Instant moment) {
+        String[] parts = PageTime.exact(moment).split(" ", 2);
+        out.element("time", parts[0]).text(" ").element("time", parts[1]);
+    }
+}

@@ -1,0 +1,46 @@
+package io.tidemark.pipeline.search.page;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/** Formats times for the page, in UTC. */
+final class PageTime {
+    private static final DateTimeFormatter EXACT = form("yyyy-MM-dd HH:mm:ss");
+
+    private PageTime() {}
+
+    private static DateTimeFormatter form(String pattern) {
+        return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).withZone(ZoneOffset.UTC);
+    }
+
+    static String exact(Instant moment) {
+        return EXACT.format(moment);
+    }
+
+    /** Returns the moment with as much precision as the picture can show. */
+    static String shortly(Instant moment, TimeScale scale) {
+        Duration shown = Duration.between(scale.from(), scale.until());
+        String pattern = shown.toMinutes() < 30 ? "HH:mm:ss" : shown.toHours() < 24 ? "HH:mm" : "d MMM HH:mm";
+        return form(shown.toDays() > 300 ? "d MMM yyyy" : pattern).format(moment);
+    }
+
+    /** For example {@code 22 November 2026, 15:04}. */
+    static String inWords(Instant moment) {
+        return form("d MMMM yyyy, HH:mm").format(moment);
+    }
+
+    /** For example {@code 3 minutes}. Uses the largest unit of which there are at least two. */
+    static String length(Duration time) {
+        long seconds = Math.max(0, time.toSeconds());
+        if (seconds < 120) {
+            return seconds + (seconds == 1 ? " second" : " seconds");
+        }
+        if (seconds < 2 * 3600) {
+            return seconds / 60 + " minutes";
+        }
+        return seconds < 2 * 86_400 ? seconds / 3600 + " hours" : seconds / 86_400 + " days";
+    }
+}

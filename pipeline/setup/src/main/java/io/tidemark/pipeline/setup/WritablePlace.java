@@ -1,0 +1,54 @@
+package io.tidemark.pipeline.setup;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.Installation;
+import io.tidemark.pipeline.base.host.ShellWord;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Checks that {@code setup} may write into a directory, and says how to get one. Blocks. */
+public final class WritablePlace {
+    private WritablePlace() {}
+
+    /** Fails unless this user may make files in a directory, or may make the directory. */
+    public static void require(Path directory) {
+        Path existing = existing(directory);
+        if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+            String user = System.getProperty("user.name");
+            throw new UsageError("user " + user + " may not write to " + directory, hint(directory, user));
+        }
+    }
+
+    /** @param publicKey where setup looks for the public half of an existing key */
+    public static void requireForRecoveryKey(Path key, Path publicKey) {
+        require(requireNonNull(key.getParent()));
+        if (Files.exists(key)) {
+            throw new RefusedForSafety(
+                    key + " exists, and a recovery key is never overwritten",
+                    "name another file with --recovery-key. To use that key, copy its public key to " + publicKey);
+        }
+    }
+
+    static String hint(Path directory, String user) {
+        Path existing = existing(directory);
+        if (!Files.isDirectory(existing)) {
+            return existing + " is not a directory: name another place";
+        }
+        String install = "sudo install -d -m 0700 -o " + ShellWord.of(user) + " ";
+        if (!existing.equals(directory)) {
+            return install + ShellWord.of(directory.toString());
+        }
+        return Installation.mayServeOthers(directory)
+                ? "name a directory that only Tidemark uses. For example, make this one: " + install
+                        + ShellWord.of(directory.resolve(Installation.OWN_DIRECTORY))
+                : "sudo chown " + ShellWord.of(user) + " " + ShellWord.of(directory);
+    }
+
+    private static Path existing(Path path) {
+        Path parent = path.getParent();
+        return parent == null || Files.exists(path) ? path : existing(parent);
+    }
+}
