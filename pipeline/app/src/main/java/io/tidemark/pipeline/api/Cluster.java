@@ -24,8 +24,8 @@ import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
-import io.tidemark.pipeline.restore.GuardedRestore;
-import io.tidemark.pipeline.restore.run.Restore;
+import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.runtime.Site;
@@ -127,7 +127,7 @@ public final class Cluster {
     public Mono<PlannedRestore> planRestore(RestoreOptions options) {
         return value(() -> {
             ProgramAnswers answers = new ProgramAnswers(options, hints);
-            try (GuardedRestore restore = restoring(options, answers)) {
+            try (Restore restore = restoring(options, answers)) {
                 return answers.shown(restore.plan(RunMode.DRY_RUN).plan());
             }
         });
@@ -140,10 +140,10 @@ public final class Cluster {
     public Flux<RestoreEvent> restore(RestoreOptions options) {
         return running.run(hints, events -> {
             ProgramAnswers answers = new ProgramAnswers(options, hints);
-            try (GuardedRestore restore = restoring(options, answers)) {
-                GuardedRestore.Planned planned = restore.plan(RunMode.APPLY);
+            try (Restore restore = restoring(options, answers)) {
+                Restore.Planned planned = restore.plan(RunMode.APPLY);
                 events.next(answers.shown(planned.plan()));
-                Restore.Done done =
+                Restored done =
                         restore.run(planned, new ProgressEvents(events), other -> events.next(answers.shown(other)));
                 String start = new StartCommand(
                                 done.plan().request().destination().config().debian())
@@ -154,12 +154,12 @@ public final class Cluster {
         });
     }
 
-    private GuardedRestore restoring(RestoreOptions options, ProgramAnswers answers) {
+    private Restore restoring(RestoreOptions options, ProgramAnswers answers) {
         ServerPrograms programs = new ServerPrograms(
                 settings.rehearsal().programs(),
                 settings.dataDirectory(),
                 site.engine().environment().getOrDefault("PATH", ""));
-        return new GuardedRestore(site, name(), options.order(programs), answers);
+        return new Restore(site, name(), options.order(programs), answers);
     }
 
     /** Lists the complete backups that have not expired, the oldest first, and once for each repository. Fails if a repository cannot be read. */

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport;
 import io.tidemark.pipeline.rescue.dump.Export;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.PlannedKeys;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Restores one database on a scratch server, and dumps it or its schemas. A dry run restores only its catalogs, unless {@code --whole-database} is given. */
 public record DumpOperation(
         Site site,
-        RestoreOperation restore,
+        RestoreSources sources,
         RehearsalRules rules,
         RescueObserver audience,
         CopyScope scope,
@@ -55,7 +55,7 @@ public record DumpOperation(
     }
 
     private Done run(PartialCopy small, RestoreRequest request, Export export, @Nullable Path pgDump) {
-        try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
+        try (ScratchCopy copy = new ScratchCopy(site, sources, rules, audience)) {
             RestorePlan whole = copy.planForExport(request, export.output()::requirePlaintextAllowed);
             RestorePlan plan = small.narrowed(
                     whole,

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
 import io.tidemark.pipeline.rescue.undo.LoggedTransaction;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.Site;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Takes tables out of a scratch copy of one database. */
 public record ExtractOperation(
         Site site,
-        RestoreOperation restore,
+        RestoreSources sources,
         RehearsalRules rules,
         RescueObserver audience,
         CopyScope scope,
@@ -79,7 +79,7 @@ public record ExtractOperation(
             TableExport export,
             @Nullable TurningPoint point,
             @Nullable Path pgDump) {
-        try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
+        try (ScratchCopy copy = new ScratchCopy(site, sources, rules, audience)) {
             RestorePlan whole = copy.planForExport(request, export.file()::requirePlaintextAllowed);
             RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(export.tables()));
             Path server = copy.requirePossible(plan);

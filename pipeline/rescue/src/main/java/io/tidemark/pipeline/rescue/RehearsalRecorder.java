@@ -9,7 +9,7 @@ import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the record of a rehearsal into repositories, and removes old ones. An identity that may do neither can still rehearse. */
-record RehearsalRecorder(Site site, RestoreOperation restore, RescueObserver audience) {
+record RehearsalRecorder(Site site, RestoreSources sources, RescueObserver audience) {
     /**
      * Returns the names of the repositories that have taken the record.
      *
@@ -25,11 +25,11 @@ record RehearsalRecorder(Site site, RestoreOperation restore, RescueObserver aud
      */
     List<String> record(Rehearsal rehearsal, @Nullable String source) {
         List<String> recorded = new ArrayList<>();
-        for (RepositorySettings settings : restore.repositories()) {
+        for (RepositorySettings settings : sources.repositories()) {
             if (source != null && !source.equals(settings.name())) {
                 continue;
             }
-            try (Repository repository = await(restore.opening(settings))) {
+            try (Repository repository = await(sources.opening(settings))) {
                 RehearsalName name =
                         RehearsalName.of(rehearsal.finished(), site.random().nextInt());
                 if (MarkWriter.of(site).put(repository, name.objectName(), Rehearsal.KIND, rehearsal.content())) {

@@ -19,7 +19,7 @@ import io.tidemark.pipeline.rescue.scratch.CheckResult;
 import io.tidemark.pipeline.rescue.scratch.ScratchPlace;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.rescue.scratch.SqlCheck;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -46,7 +46,7 @@ public final class RehearseOperation {
     private static final int LONGEST_PROBLEM = 1000;
 
     private final Site site;
-    private final RestoreOperation restore;
+    private final RestoreSources sources;
     private final RehearsalRules rules;
     private final RescueObserver audience;
     private final List<CheckResult> results = new ArrayList<>();
@@ -58,9 +58,9 @@ public final class RehearseOperation {
     /** Whether a failure says something about the backups, and not only about this host or the request. */
     private boolean telling;
 
-    public RehearseOperation(Site site, RestoreOperation restore, RehearsalRules rules, RescueObserver audience) {
+    public RehearseOperation(Site site, RestoreSources sources, RehearsalRules rules, RescueObserver audience) {
         this.site = site;
-        this.restore = restore;
+        this.sources = sources;
         this.rules = rules;
         this.audience = audience;
     }
@@ -102,7 +102,7 @@ public final class RehearseOperation {
      */
     public Rehearsed run(RestoreRequest request, List<SqlCheck> asked, Afterwards afterwards) {
         List<SqlCheck> checks = checks(request.goal().databases(), asked);
-        try (ScratchCopy copy = new ScratchCopy(site, restore, rules, audience)) {
+        try (ScratchCopy copy = new ScratchCopy(site, sources, rules, audience)) {
             Instant started = site.clock().instant();
             RuntimeException failure;
             try {
@@ -129,7 +129,7 @@ public final class RehearseOperation {
                     results.size(),
                     failure == null ? null : problem(failure),
                     plan == null ? null : plan.draft().system().system());
-            List<String> recorded = new RehearsalRecorder(site, restore, audience)
+            List<String> recorded = new RehearsalRecorder(site, sources, audience)
                     .record(rehearsal, plan == null ? null : plan.source().name());
             return new Rehearsed(
                     rehearsal,
@@ -219,7 +219,7 @@ public final class RehearseOperation {
 
     /** The end of the archived WAL must always be within reach. Any other target may simply not exist. */
     private RestorePlan plan(ScratchCopy copy, RestoreRequest request) {
-        restore.trustDataDirectory();
+        sources.trustDataDirectory();
         try {
             return copy.plan(request);
         } catch (RuntimeException failure) {
@@ -233,7 +233,7 @@ public final class RehearseOperation {
     }
 
     private boolean isOwn(SystemIdentifier system) {
-        Path data = restore.cluster().dataDirectory();
+        Path data = sources.cluster().dataDirectory();
         return data != null
                 && DataDirectorySystem.read(data).filter(system::equals).isPresent();
     }

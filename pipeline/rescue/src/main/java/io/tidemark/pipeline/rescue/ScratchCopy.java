@@ -9,11 +9,11 @@ import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.rescue.scratch.ScratchPlace;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.rescue.scratch.ScratchSettings;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.holes.WholeDatabaseNeeded;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
-import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.Recovered;
 import io.tidemark.pipeline.restore.start.RecoveryWatch;
@@ -36,17 +36,17 @@ final class ScratchCopy implements AutoCloseable {
     private static final Path ON_A_DISK = Path.of("/var/tmp");
 
     private final Site site;
-    private final RestoreOperation restore;
+    private final RestoreSources sources;
     private final RehearsalRules rules;
     private final RescueObserver audience;
     private final ScratchPlace place;
 
-    ScratchCopy(Site site, RestoreOperation restore, RehearsalRules rules, RescueObserver audience) {
+    ScratchCopy(Site site, RestoreSources sources, RehearsalRules rules, RescueObserver audience) {
         ServerProcess.requireUnprivileged();
         // A wrong setting is refused before anything is done.
         var unused = ScratchSettings.of(ON_A_DISK, ON_A_DISK, rules.serverSettings());
         this.site = site;
-        this.restore = restore;
+        this.sources = sources;
         this.rules = rules;
         this.audience = audience;
         Path parent = rules.directory() != null
@@ -65,7 +65,7 @@ final class ScratchCopy implements AutoCloseable {
     ServerPrograms programs() {
         return new ServerPrograms(
                 rules.programs(),
-                restore.cluster().dataDirectory(),
+                sources.cluster().dataDirectory(),
                 System.getenv().getOrDefault("PATH", ""));
     }
 
@@ -75,11 +75,7 @@ final class ScratchCopy implements AutoCloseable {
         RestoreRequest request = keys.origins().contains(KeyChoice.Origins.LOST) && keys.principalKey() == null
                 ? underThrowAwayKey(asked)
                 : asked;
-        RestorePlan plan = restore.plan(request.within(place.data(), place.tablespaces()));
-        if (request.goal().target().kind() != RecoveryTarget.Kind.LATEST) {
-            plan.draft().stop().requireValidDatabases();
-        }
-        return plan;
+        return Restore.planScratchCopy(sources, request, place.data(), place.tablespaces());
     }
 
     /**
@@ -164,7 +160,8 @@ final class ScratchCopy implements AutoCloseable {
         audience.planned(first);
         Instant begun = site.clock().instant();
         RestorePlan plan = audience.during(
-                        "restore", progress -> restore.run(first, progress, anew.andThen(audience::planned)))
+                        "restore",
+                        progress -> Restore.runScratchCopy(sources, first, progress, anew.andThen(audience::planned)))
                 .plan();
         long fileMillis =
                 Math.max(0, Duration.between(begun, site.clock().instant()).toMillis());
@@ -183,7 +180,7 @@ final class ScratchCopy implements AutoCloseable {
     }
 
     ScratchServer logIn(Running running) {
-        String connection = restore.cluster().connection();
+        String connection = sources.cluster().connection();
         List<String> roles = rules.role() != null
                 ? List.of(rules.role())
                 : Stream.of(

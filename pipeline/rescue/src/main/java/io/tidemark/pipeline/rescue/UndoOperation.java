@@ -7,7 +7,7 @@ import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.rescue.undo.LoggedTransaction;
 import io.tidemark.pipeline.rescue.undo.RowTrail;
 import io.tidemark.pipeline.rescue.undo.Undo;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the script that reverses one transaction. It recovers two scratch copies, one after the other, so it needs the room of one. */
 public record UndoOperation(
         Site site,
-        RestoreOperation restore,
+        RestoreSources sources,
         RehearsalRules rules,
         RescueObserver audience,
         CopyScope scope,
@@ -58,7 +58,7 @@ public record UndoOperation(
     }
 
     private Undone run(PartialCopy small, RestoreRequest request, long xid, Undo.Request asked) {
-        try (ScratchCopy before = new ScratchCopy(site, restore, rules, audience);
+        try (ScratchCopy before = new ScratchCopy(site, sources, rules, audience);
                 RowTrail trail = new RowTrail(before.place().root())) {
             RestorePlan whole = before.planForExport(request, asked.file()::requirePlaintextAllowed);
             LoggedTransaction transaction =
@@ -77,7 +77,7 @@ public record UndoOperation(
             try (Undo undo = new Undo(
                     transaction, trail, plan.draft().system().system(), asked, before.place(), site.random())) {
                 Supplier<ScratchCopy.Opened> both = () -> {
-                    try (ScratchCopy after = new ScratchCopy(site, restore, rules, audience)) {
+                    try (ScratchCopy after = new ScratchCopy(site, sources, rules, audience)) {
                         RestorePlan later = after.planForRows(justAfter(request, plan, transaction));
                         undo.readAfter(
                                 after.open(later.with(plan.holes()), program).server());
@@ -86,7 +86,7 @@ public record UndoOperation(
                 };
                 ScratchCopy.Opened opened = before.place()
                         .forDownloads(COPIES_FOR_DOWNLOADS * plan.bytesOnDisk())
-                        .map(directory -> restore.downloadingOnce(directory, both))
+                        .map(directory -> sources.downloadingOnce(directory, both))
                         .orElseGet(both);
                 RestorePlan done = opened.running().plan();
                 return new Undone(

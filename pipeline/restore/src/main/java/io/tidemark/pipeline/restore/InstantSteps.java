@@ -26,9 +26,9 @@ final class InstantSteps {
     private final Site site;
     private final FillingClaims claims;
 
-    InstantSteps(Site site, RestoreOperation operation) {
+    InstantSteps(Site site, RestoreSources sources) {
         this.site = site;
-        this.claims = new FillingClaims(site, operation.repositories(), operation::opening);
+        this.claims = new FillingClaims(site, sources.repositories(), sources::opening);
     }
 
     /** Refuses an instant recovery that cannot work, as far as the request shows that. */

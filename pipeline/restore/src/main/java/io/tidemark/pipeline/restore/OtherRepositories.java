@@ -150,10 +150,10 @@ final class OtherRepositories {
 
     /** Reads the newest settings of a repository. Returns why it does not answer; empty if it does. */
     private Optional<String> ask(Site at, String name, @Nullable RootExpectation expected) {
-        try (RestoreOperation operation = new RestoreOperation(
+        try (RestoreSources sources = new RestoreSources(
                         at, at.configuration().cluster(cluster), List.of(name), expected, List.of());
                 Repository repository =
-                        await(operation.opening(operation.repositories().get(0)))) {
+                        await(sources.opening(sources.repositories().get(0)))) {
             root = root == null ? repository.derivations().rootHex() : root;
             newest = NewestSettings.newer(newest, repository);
             answered.add(name);

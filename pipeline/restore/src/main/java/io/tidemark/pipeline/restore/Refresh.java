@@ -84,7 +84,7 @@ final class Refresh {
     }
 
     /** Returns the request for the copy. Fails if the directory may not be the cluster's. Writes nothing. */
-    RestoreRequest of(RestoreRequest asked, RestoreOperation fromOrigin) {
+    RestoreRequest of(RestoreRequest asked, RestoreSources fromOrigin) {
         if (asked.destination().old().walFrom() != null) {
             throw new UsageError("--become replays only what the repositories have", "leave --wal-from out");
         }

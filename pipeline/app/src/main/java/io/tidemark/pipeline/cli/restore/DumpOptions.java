@@ -23,7 +23,7 @@ import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport;
 import io.tidemark.pipeline.rescue.dump.Export;
 import io.tidemark.pipeline.rescue.dump.SchemaExport;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.before.UndoneStatement;
@@ -149,14 +149,14 @@ final class DumpOptions {
         wanted.output().requireWritable();
         CommandContext context = wanted.file() == null && !dryRun ? besideTheDump(given, asked) : given;
         RehearsalRules rules = asked.rules(context, null);
-        try (RestoreOperation operation = asked.operation(context)) {
+        try (RestoreSources sources = asked.sources(context)) {
             ScratchOptions.Aim aim = asked.aim(
                     context,
-                    operation,
+                    sources,
                     wanted.databases(),
                     statement -> dryRun ? statement.with(UndoneStatement.Reach.ARCHIVE) : statement);
             DumpOperation.Done done = new DumpOperation(
-                            context.site(), operation, rules, asked.audience(context), wanted.scope(), wanted.wayOut())
+                            context.site(), sources, rules, asked.audience(context), wanted.scope(), wanted.wayOut())
                     .run(
                             chosen.isEmpty()
                                     ? ExtractOperation.inDatabase(aim.request(), aim.point())

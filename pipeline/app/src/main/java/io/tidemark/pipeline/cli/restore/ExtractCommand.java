@@ -21,7 +21,7 @@ import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport;
 import io.tidemark.pipeline.rescue.scratch.ExportFile;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -231,10 +231,10 @@ public final class ExtractCommand implements Verb {
     private void extractTables(CommandContext context, List<String> named, TableExport export) {
         export.file().requireWritable();
         RehearsalRules rules = asked.rules(context, null);
-        try (RestoreOperation operation = asked.operation(context)) {
-            ScratchOptions.Aim aim = asked.aim(context, operation, named);
+        try (RestoreSources sources = asked.sources(context)) {
+            ScratchOptions.Aim aim = asked.aim(context, sources, named);
             ExtractOperation.Extracted done = new ExtractOperation(
-                            context.site(), operation, rules, asked.audience(context), scope(), wayOut())
+                            context.site(), sources, rules, asked.audience(context), scope(), wayOut())
                     .run(inDatabase(aim, context.console()), export, aim.point(), pgDump(context));
             if (asked.json) {
                 context.console()

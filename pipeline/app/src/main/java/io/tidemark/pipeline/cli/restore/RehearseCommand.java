@@ -15,7 +15,7 @@ import io.tidemark.pipeline.rescue.RehearseOperation.Rehearsed;
 import io.tidemark.pipeline.rescue.scratch.Amcheck;
 import io.tidemark.pipeline.rescue.scratch.CheckResult;
 import io.tidemark.pipeline.rescue.scratch.SqlCheck;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -87,9 +87,9 @@ public final class RehearseCommand implements Verb {
             checks.add(SqlCheck.parse(
                     "--sql " + (checks.size() + 1), query, databases.isEmpty() ? "postgres" : databases.get(0)));
         }
-        try (RestoreOperation operation = asked.operation(context)) {
-            RestoreRequest request = asked.aim(context, operation, databases).request();
-            Rehearsed done = new RehearseOperation(context.site(), operation, rules, asked.audience(context))
+        try (RestoreSources sources = asked.sources(context)) {
+            RestoreRequest request = asked.aim(context, sources, databases).request();
+            Rehearsed done = new RehearseOperation(context.site(), sources, rules, asked.audience(context))
                     .run(
                             withoutPrincipalKeys
                                     ? request.with(request.destination().keys().with(KeyChoice.Origins.LOST))

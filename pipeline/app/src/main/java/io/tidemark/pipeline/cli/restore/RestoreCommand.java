@@ -22,7 +22,7 @@ import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
 import io.tidemark.pipeline.repository.json.Json;
-import io.tidemark.pipeline.restore.GuardedRestore;
+import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreOrder;
 import io.tidemark.pipeline.restore.directory.ParentDirectories;
 import io.tidemark.pipeline.restore.plan.PlanReport;
@@ -30,7 +30,7 @@ import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.run.Restore;
+import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
@@ -197,10 +197,10 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
     private ExitCode restore(CommandContext given) {
         RestoreOrder order = order(given);
-        try (GuardedRestore restore =
-                new GuardedRestore(given.site(), given.cluster().name(), order, new RestoreAnswers(given, this))) {
+        try (Restore restore =
+                new Restore(given.site(), given.cluster().name(), order, new RestoreAnswers(given, this))) {
             CommandContext context = given.with(restore.site());
-            GuardedRestore.Planned planned = restore.plan(dryRun ? RunMode.DRY_RUN : RunMode.APPLY);
+            Restore.Planned planned = restore.plan(dryRun ? RunMode.DRY_RUN : RunMode.APPLY);
             RestorePlan plan = planned.plan();
             TurningPointText before = planned.point() == null ? null : new TurningPointText(planned.point());
             // A rehearsal does not tell how soon an instant recovery opens.
@@ -325,8 +325,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
     private void carryOut(
             CommandContext context,
-            GuardedRestore restore,
-            GuardedRestore.Planned planned,
+            Restore restore,
+            Restore.Planned planned,
             @Nullable TurningPointText before,
             @Nullable TimeEstimate estimate,
             @Nullable ServerStart start) {
@@ -337,7 +337,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         if (start != null) {
             EarlyDaemon.start(context, plan);
         }
-        Restore.Done done = progress.shownDuring(() -> restore.run(planned, progress, anew -> {
+        Restored done = progress.shownDuring(() -> restore.run(planned, progress, anew -> {
             if (!json) {
                 context.console().erase();
                 context.console().report(Weight.GOOD).println();

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
-import io.tidemark.pipeline.restore.run.Restore;
+import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -48,7 +48,7 @@ record RestoreText(boolean verbose) {
                 + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host();
     }
 
-    void showFiles(CommandContext context, Restore.Done done, Duration took) {
+    void showFiles(CommandContext context, Restored done, Duration took) {
         RestorePlan plan = done.plan();
         double seconds = Math.max(took.toMillis(), 1) / 1000.0;
         context.console()

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.rescue.RescueObserver;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -95,8 +95,8 @@ final class ScratchOptions {
     /** @param point null without {@code --before} */
     record Aim(RestoreRequest request, @Nullable TurningPoint point) {}
 
-    RestoreOperation operation(CommandContext context) {
-        return new RestoreOperation(
+    RestoreSources sources(CommandContext context) {
+        return new RestoreSources(
                 context.site(),
                 context.cluster(),
                 asOf.apply(context, repositories),
@@ -105,14 +105,14 @@ final class ScratchOptions {
     }
 
     /** Reads the target, and searches the WAL for the statement of {@code --before}. */
-    Aim aim(CommandContext context, RestoreOperation operation, List<String> databases) {
-        return aim(context, operation, databases, UnaryOperator.identity());
+    Aim aim(CommandContext context, RestoreSources sources, List<String> databases) {
+        return aim(context, sources, databases, UnaryOperator.identity());
     }
 
     /** @param purpose adds to the statement what the command wants with it */
     Aim aim(
             CommandContext context,
-            RestoreOperation operation,
+            RestoreSources sources,
             List<String> databases,
             UnaryOperator<UndoneStatement> purpose) {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
@@ -125,7 +125,7 @@ final class ScratchOptions {
             return new Aim(request, null);
         }
         UndoneStatement searched = purpose.apply(statement);
-        TurningPoint point = operation.turningPoint(
+        TurningPoint point = sources.turningPoint(
                 request, searched, yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
         if (!json) {
             TurningPointText text = new TurningPointText(point);
@@ -134,7 +134,7 @@ final class ScratchOptions {
                             : text.found(ZoneId.systemDefault()))
                     .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
         }
-        return new Aim(RestoreOperation.before(point, request), point);
+        return new Aim(RestoreSources.before(point, request), point);
     }
 
     /** Returns the configured rules with these options over them. */

@@ -17,7 +17,7 @@ import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.UndoOperation;
 import io.tidemark.pipeline.rescue.scratch.ExportFile;
 import io.tidemark.pipeline.rescue.undo.Undo;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -67,13 +67,13 @@ final class UndoOptions {
         requireTransaction(asked.target);
         file.requireWritable();
         RehearsalRules rules = asked.rules(context, null);
-        try (RestoreOperation operation = asked.operation(context)) {
+        try (RestoreSources sources = asked.sources(context)) {
             ScratchOptions.Aim aim = asked.aim(
-                    context, operation, databases, statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
+                    context, sources, databases, statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
             RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
             TurningPoint point = aim.point();
             UndoOperation.Undone done = new UndoOperation(
-                            context.site(), operation, rules, asked.audience(context), scope, wayOut)
+                            context.site(), sources, rules, asked.audience(context), scope, wayOut)
                     .run(
                             request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
                             request.goal().target() instanceof RecoveryTarget.Transaction named

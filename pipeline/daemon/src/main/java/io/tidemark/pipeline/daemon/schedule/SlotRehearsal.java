@@ -18,7 +18,7 @@ import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.rescue.RehearseOperation;
 import io.tidemark.pipeline.rescue.RehearseOperation.Rehearsed;
 import io.tidemark.pipeline.rescue.RescueObserver;
-import io.tidemark.pipeline.restore.RestoreOperation;
+import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.Site;
@@ -58,8 +58,8 @@ final class SlotRehearsal implements RescueObserver {
                         .with("job", "rehearse")
                         .with("cluster", cluster.name())
                         .with("repository", repository));
-        try (RestoreOperation restore = new RestoreOperation(site, cluster, List.of(repository), null, List.of())) {
-            Rehearsed done = new RehearseOperation(site, restore, cluster.rehearsal(), this)
+        try (RestoreSources sources = new RestoreSources(site, cluster, List.of(repository), null, List.of())) {
+            Rehearsed done = new RehearseOperation(site, sources, cluster.rehearsal(), this)
                     .run(RestoreRequest.latest(Path.of("/")), List.of(), RehearseOperation.Afterwards.REMOVE);
             return new Taken(done.failure() == null ? done.rehearsal().verdict() : "failed", done.failure());
         }

@@ -24,13 +24,13 @@ import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RestoredKeyFiles;
 import io.tidemark.pipeline.restore.plan.PlannedKeys;
+import io.tidemark.pipeline.restore.plan.Planning;
 import io.tidemark.pipeline.restore.plan.ReplayedTablespaces;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.DirectoryCheck;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import io.tidemark.pipeline.restore.request.SourceLost;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.FileChange;
 import io.tidemark.pipeline.restore.tde.PlainFiles;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
@@ -91,16 +91,10 @@ final class DirectoryRestorer {
      *     yet
      */
     DirectoryRestorer(
-            RestorePlan plan,
-            @Nullable Unfinished before,
-            Progress progress,
-            RangeReading reading,
-            OldKeys oldKeys,
-            RestoreCommandLine command,
-            Clock clock,
-            Scheduler cpu,
-            Scheduler files) {
+            RestorePlan plan, @Nullable Unfinished before, Progress progress, RangeReading reading, Planning planning) {
         this.plan = plan;
+        this.clock = planning.clock();
+        this.files = planning.files();
         this.before = before;
         // truncated as in the file, so that a marker that is read again equals this one
         this.marker = new RestoreMarker(
@@ -110,17 +104,15 @@ final class DirectoryRestorer {
                 plan.request().destination().onto());
         this.directories = new RestoredDirectories(plan, marker);
         this.progress = progress;
-        this.clock = clock;
-        this.files = files;
         this.reading = reading;
-        this.oldKeys = oldKeys;
-        this.deferred = new DeferredFiles(plan, command, clock);
+        this.oldKeys = planning.oldKeys();
+        this.deferred = new DeferredFiles(plan, planning.restoreCommand(), clock);
         ManifestLine.Header backup = plan.draft().backup();
         ChunkReader chunks = new ChunkReader(
                 new PackReader(plan.source().objects(), new ReadingTurns(reading.parallel())),
                 backup.cluster().systemIdentifier(),
                 plan.survey().packs(),
-                cpu);
+                planning.cpu());
         this.plainFiles = new PlainFiles(
                 backup.cluster().segmentSize(),
                 backup.redo(),
@@ -131,7 +123,7 @@ final class DirectoryRestorer {
                 reading,
                 backup.cluster().blockSize(),
                 plan.source().pageDigests(),
-                cpu,
+                planning.cpu(),
                 files,
                 progress,
                 plan.storedBytesOfStep());

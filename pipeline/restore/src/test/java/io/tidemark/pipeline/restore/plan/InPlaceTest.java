@@ -21,7 +21,7 @@ import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.run.PresentCluster;
 import io.tidemark.pipeline.restore.run.Requests;
-import io.tidemark.pipeline.restore.run.Restore;
+import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.run.Running;
 import io.tidemark.pipeline.restore.run.Sources;
 import io.tidemark.sinks.StoreUnavailable;
@@ -102,7 +102,7 @@ final class InPlaceTest {
         PresentCluster.segment(target, 1, 5);
         PresentCluster.segment(target, 1, 6);
 
-        Restore.Done done = Running.run(plan(), List.of());
+        Restored done = Running.run(plan(), List.of());
 
         assertThat(old.resolve("precious")).exists();
         assertThat(old.resolve("global/pg_control")).exists();

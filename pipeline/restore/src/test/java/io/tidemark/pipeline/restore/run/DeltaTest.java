@@ -189,7 +189,7 @@ final class DeltaTest {
         segment(6);
         Files.copy(wal(6), wal(7));
 
-        Restore.Done done = Running.run(plan(), List.of());
+        Restored done = Running.run(plan(), List.of());
 
         assertThat(wal(4)).doesNotExist();
         assertThat(wal(5)).exists();

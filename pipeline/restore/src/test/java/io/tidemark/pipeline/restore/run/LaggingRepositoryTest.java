@@ -10,6 +10,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
+import io.tidemark.pipeline.restore.plan.Planning;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -84,19 +85,21 @@ final class LaggingRepositoryTest {
 
     @Test
     void optionalRepository_isNotTakenForComplete_whileTheRequiredOneIsAway() {
-        Restore.Offer away = new Restore.Offer("paris", Mono.error(new StoreUnavailable("no route", null)));
-        Restore.Offer optional =
-                new Restore.Offer("oslo", Requirement.OPTIONAL, Mono.just(Sources.of(oslo, "oslo", oslo.store())));
+        Planning.Offer away = new Planning.Offer("paris", Mono.error(new StoreUnavailable("no route", null)));
+        Planning.Offer optional =
+                new Planning.Offer("oslo", Requirement.OPTIONAL, Mono.just(Sources.of(oslo, "oslo", oslo.store())));
         RestoreRequest latest = RestoreRequest.latest(scratch.resolve("data"));
 
-        assertThatThrownBy(() -> Running.restore().plan(latest, List.of(away, optional)))
+        assertThatThrownBy(() -> Running.restore().planning().plan(latest, List.of(away, optional)))
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("may not have the last commits")
                 .hasMessageContaining("no route");
-        assertThat(Running.restore().plan(latest, List.of(optional)))
+        assertThat(Running.restore().planning().plan(latest, List.of(optional)))
                 .as("as with --repository oslo")
                 .isNotNull();
-        assertThat(Running.restore().plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional)))
+        assertThat(Running.restore()
+                        .planning()
+                        .plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional)))
                 .isNotNull();
     }
 }

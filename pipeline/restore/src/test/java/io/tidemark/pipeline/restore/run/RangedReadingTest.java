@@ -120,7 +120,7 @@ final class RangedReadingTest {
 
     /** Lets a second pass whenever the restore waits, so that all requests which it can send at once are under way. */
     private void run(RestorePlan plan, RangeReading reading) throws Exception {
-        FutureTask<Restore.Done> restore = new FutureTask<>(
+        FutureTask<Restored> restore = new FutureTask<>(
                 () -> Running.restore(reading, EventLog.silent()).run(plan, List.of(), Progress.silent(), anew -> {}));
         Thread thread = new Thread(restore);
         thread.setDaemon(true);

@@ -95,7 +95,7 @@ final class RepositoryFailoverTest {
             target = scratch.resolve("data" + n);
             RestoreSource dying = dying(n);
 
-            Restore.Done done = restored(dying);
+            Restored done = restored(dying);
 
             if (done.plan().source().name().equals("paris")) {
                 break;
@@ -130,7 +130,7 @@ final class RepositoryFailoverTest {
         paris.wal(1, 4, 6);
         oslo.wal(1, 4, 6);
 
-        Restore.Done done = restored(withoutPacks());
+        Restored done = restored(withoutPacks());
 
         assertThat(kinds()).containsExactly(RestoreEvent.REPOSITORY_LOST, RestoreEvent.TAKEN_OVER);
         assertThat(events.get(0).fields())
@@ -167,7 +167,7 @@ final class RepositoryFailoverTest {
         int takenOver = 0;
         for (int n = requestsOfAPlan() + 1; ; n++) {
             target = scratch.resolve("data" + n);
-            Restore.Done done = restored(dying(n));
+            Restored done = restored(dying(n));
             if (done.plan().source().name().equals("paris")) {
                 break;
             }
@@ -195,7 +195,7 @@ final class RepositoryFailoverTest {
                 FaultyStore.of(
                         paris.store(), Fault.get().from(2).named("/pack/").flips(50)));
 
-        Restore.Done done = restored(damaged);
+        Restored done = restored(damaged);
 
         assertThat(done.plan().source().name()).isEqualTo("oslo");
         assertThat(Note.texts(done.remarks()))
@@ -305,7 +305,7 @@ final class RepositoryFailoverTest {
         return Sources.of(paris, "paris", FaultyStore.of(paris.store(), away));
     }
 
-    private Restore.Done restored(RestoreSource first) {
+    private Restored restored(RestoreSource first) {
         events.clear();
         RestoreSource second = Sources.of(oslo, "oslo", oslo.store());
         RestorePlan plan = Running.plan(RestoreRequest.latest(target), first, second);

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.restore.files.RangeReading;
+import io.tidemark.pipeline.restore.plan.Planning;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -39,25 +40,26 @@ public final class Running {
 
     private Running() {}
 
-    static Restore restore() {
+    static Execution restore() {
         return restore(EventLog.silent());
     }
 
-    private static Restore restore(EventLog events) {
+    private static Execution restore(EventLog events) {
         return restore(new RangeReading(8 << 20, 8), events);
     }
 
-    static Restore restore(RangeReading reading, EventLog events) {
+    static Execution restore(RangeReading reading, EventLog events) {
         return restore(reading, events, NO_KEYS);
     }
 
-    static Restore restore(RangeReading reading, EventLog events, KeySources keys) {
-        return new Restore(
-                CLOCK,
-                Schedulers.immediate(),
-                Schedulers.immediate(),
-                new RestoreCommandLine(Path.of("/usr/bin/tidemark"), () -> List.of("--cluster", "prod")),
-                keys,
+    static Execution restore(RangeReading reading, EventLog events, KeySources keys) {
+        return new Execution(
+                new Planning(
+                        CLOCK,
+                        Schedulers.immediate(),
+                        Schedulers.immediate(),
+                        new RestoreCommandLine(Path.of("/usr/bin/tidemark"), () -> List.of("--cluster", "prod")),
+                        keys),
                 reading,
                 events);
     }
@@ -67,12 +69,12 @@ public final class Running {
     }
 
     public static RestorePlan plan(RestoreRequest request, RestoreSource... sources) {
-        return restore().plan(request, offers(sources));
+        return restore().planning().plan(request, offers(sources));
     }
 
-    static List<Restore.Offer> offers(RestoreSource... sources) {
+    static List<Planning.Offer> offers(RestoreSource... sources) {
         return Stream.of(sources)
-                .map(source -> new Restore.Offer(source.name(), Mono.just(source)))
+                .map(source -> new Planning.Offer(source.name(), Mono.just(source)))
                 .toList();
     }
 
@@ -80,11 +82,11 @@ public final class Running {
         run(plan, List.of());
     }
 
-    public static Restore.Done run(RestorePlan plan, List<Restore.Offer> offers) {
+    public static Restored run(RestorePlan plan, List<Planning.Offer> offers) {
         return run(plan, offers, EventLog.silent());
     }
 
-    public static Restore.Done run(RestorePlan plan, List<Restore.Offer> offers, EventLog events) {
+    public static Restored run(RestorePlan plan, List<Planning.Offer> offers, EventLog events) {
         return restore(events).run(plan, offers, Progress.silent(), anew -> {});
     }
 }

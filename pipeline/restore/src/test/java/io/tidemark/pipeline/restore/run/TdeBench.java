@@ -82,7 +82,7 @@ public final class TdeBench implements AutoCloseable {
         }
     }
 
-    static Restore restore(KeySources sources) {
+    static Execution restore(KeySources sources) {
         return Running.restore(new RangeReading(8 << 20, 8), EventLog.silent(), sources);
     }
 
@@ -91,14 +91,14 @@ public final class TdeBench implements AutoCloseable {
     }
 
     public RestorePlan plan(KeySources sources, RestoreRequest request) {
-        return requireNonNull(restore(sources).plan(request, Running.offers(Sources.of(repository))));
+        return requireNonNull(restore(sources).planning().plan(request, Running.offers(Sources.of(repository))));
     }
 
-    static Restore.Done run(RestorePlan plan, KeySources sources) {
+    static Restored run(RestorePlan plan, KeySources sources) {
         return requireNonNull(restore(sources).run(plan, List.of(), Progress.silent(), anew -> {}));
     }
 
-    public Restore.Done restored(KeySources sources, KeyChoice choice) {
+    public Restored restored(KeySources sources, KeyChoice choice) {
         return run(plan(sources, choice), sources);
     }
 

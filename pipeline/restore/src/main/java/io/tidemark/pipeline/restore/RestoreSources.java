@@ -2,12 +2,9 @@ package io.tidemark.pipeline.restore;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
-import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
-import io.tidemark.pipeline.base.event.Progress;
-import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
@@ -20,13 +17,11 @@ import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.production.SystemLife;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import io.tidemark.pipeline.restore.draft.SystemChoice;
-import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.history.Restorable;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.plan.Planning;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.pipeline.restore.run.Restore;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.runtime.Site;
@@ -40,36 +35,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Restores a cluster into a new data directory: makes a plan, and carries it out. Repositories are opened when they are needed, and stay open until this is closed. */
-public final class RestoreOperation implements AutoCloseable {
+/** The repositories and the keys from which a {@link Restore} reads. Repositories are opened when they are needed, and stay open until this is closed. */
+public final class RestoreSources implements AutoCloseable {
     private final Site site;
     private final ClusterSettings cluster;
     private final List<RepositorySettings> repositories;
     private final @Nullable RootExpectation root;
     private final List<Repository> opened = new CopyOnWriteArrayList<>();
-    private final Restore restore;
+    private final Planning planning;
     private final PrincipalKeyCreation creation;
     private final KeptRanges ranges;
-    private @Nullable List<Restore.Offer> offers;
+    private @Nullable List<Planning.Offer> offers;
     private SystemChoice.Stranger stranger = SystemChoice.Stranger.IGNORED;
-    private Consumer<String> noticeReader = notice -> {
-        throw new RefusedForSafety(
-                notice,
-                "configure the new repository. If you want the old data, `tidemark restore --despite-notice` restores it");
-    };
 
     /**
      * @param repositories to ask; empty for all
      * @param root identity that the keysets must have, instead of the configured one; null for the configured one
-     * @param toCreate the principal keys that {@link #run} creates first, unless they exist
+     * @param toCreate the principal keys that {@link Restore#run} creates first, unless they exist
      */
-    public RestoreOperation(
+    public RestoreSources(
             Site site,
             ClusterSettings cluster,
             List<String> repositories,
@@ -93,42 +82,15 @@ public final class RestoreOperation implements AutoCloseable {
                                 ? null
                                 : opened.get(0).derivations().rootHex()));
         this.repositories = site.configuration().repositories(repositories);
-        this.restore = new Restore(
-                site.clock(),
-                site.cpu(),
-                site.files(),
-                command,
-                keySources(),
-                RangeReading.of(site.configuration()),
-                site.events());
+        this.planning = new Planning(site.clock(), site.cpu(), site.files(), command, keySources());
     }
 
-    /** Returns how the request can be met. Writes nothing. */
-    public RestorePlan plan(RestoreRequest request) {
-        creation.requireOutside(request.destination().directory());
-        RestorePlan plan;
-        try {
-            plan = restore.plan(request.keeping(cluster.excluded()), offers(), systemChoice());
-        } catch (RefusedForSafety refused) {
-            // A target may be out of reach only because the cluster has moved.
-            showNotices();
-            throw refused;
-        }
-        showNotices();
-        return creation.announcedIn(plan);
-    }
-
-    /** @param reader gets the notice if the cluster has left every repository that answers. Without a reader, the plan fails */
-    public void onNotice(Consumer<String> reader) {
-        noticeReader = reader;
-    }
-
-    private void showNotices() {
-        awaitOptional(LeavingNotice.ofAll(opened.stream()
-                        .flatMap(this::noticeIfKnown)
-                        .map(Mono::<String>justOrEmpty)
-                        .toList()))
-                .ifPresent(noticeReader);
+    /** Returns the notice if the cluster has left every repository that a plan has opened. */
+    Optional<String> leavingNotice() {
+        return awaitOptional(LeavingNotice.ofAll(opened.stream()
+                .flatMap(this::noticeIfKnown)
+                .map(Mono::<String>justOrEmpty)
+                .toList()));
     }
 
     private Stream<Optional<String>> noticeIfKnown(Repository repository) {
@@ -148,7 +110,7 @@ public final class RestoreOperation implements AutoCloseable {
     }
 
     /** Today's data directory says nothing about an earlier state of a bucket. */
-    private SystemChoice systemChoice() {
+    SystemChoice systemChoice() {
         return new SystemChoice(site.asOf().isPresent() ? null : localSystem(), stranger);
     }
 
@@ -174,7 +136,7 @@ public final class RestoreOperation implements AutoCloseable {
             return List.of(request.goal().system());
         }
         List<SystemLives> all = new ArrayList<>();
-        for (Restore.Offer offer : offers()) {
+        for (Planning.Offer offer : offers()) {
             try {
                 SystemChoice.Listed listed = SystemChoice.Listed.of(await(offer.opening()));
                 for (Restorable system : listed.systems()) {
@@ -197,14 +159,16 @@ public final class RestoreOperation implements AutoCloseable {
                 .toList();
     }
 
-    /** @param anew gets each new plan if a repository fails and another one takes over */
-    public Restore.Done run(RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
-        List<String> created = creation.create(plan);
-        Restore.Done done = restore.run(plan, offers(), progress, anew);
-        return new Restore.Done(
-                done.plan(),
-                Stream.concat(done.remarks().stream(), SERVER.of(created).stream())
-                        .toList());
+    Planning planning() {
+        return planning;
+    }
+
+    PrincipalKeyCreation creation() {
+        return creation;
+    }
+
+    Site site() {
+        return site;
     }
 
     /** Runs steps that restore the same backup more than once. What they download is kept in a directory, which the caller removes. */
@@ -217,10 +181,10 @@ public final class RestoreOperation implements AutoCloseable {
         }
     }
 
-    private List<Restore.Offer> offers() {
+    List<Planning.Offer> offers() {
         if (offers == null) {
             offers = repositories.stream()
-                    .map(settings -> new Restore.Offer(
+                    .map(settings -> new Planning.Offer(
                             settings.name(),
                             settings.requirement(),
                             opening(settings).doOnNext(opened::add).map(RestoreSource::of)))
@@ -231,7 +195,7 @@ public final class RestoreOperation implements AutoCloseable {
 
     @Override
     public void close() {
-        restore.close();
+        planning.close();
         opened.forEach(Repository::close);
     }
 
@@ -260,7 +224,7 @@ public final class RestoreOperation implements AutoCloseable {
         return cluster;
     }
 
-    /** Returns the repositories that this operation asks. */
+    /** Returns the repositories that are asked. */
     public List<RepositorySettings> repositories() {
         return repositories;
     }

@@ -1,13 +1,8 @@
-package io.tidemark.pipeline.restore.run;
+package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.base.control.Await.await;
-import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
-import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.base.config.Requirement;
-import io.tidemark.pipeline.base.event.Event;
-import io.tidemark.pipeline.base.event.EventLog;
-import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
@@ -20,18 +15,12 @@ import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.DraftComparison;
 import io.tidemark.pipeline.restore.draft.RestorePlanner;
 import io.tidemark.pipeline.restore.draft.SystemChoice;
-import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.history.Restorable;
-import io.tidemark.pipeline.restore.plan.OtherBackup;
-import io.tidemark.pipeline.restore.plan.PlanCompletion;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.KeyChoice;
-import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
-import io.tidemark.pipeline.restore.request.SourceLost;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.restore.unarchived.OldKeys;
@@ -44,17 +33,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Restores a cluster into a data directory. {@link #plan} looks at everything and writes nothing; {@link #run} does what the
- * plan says.
+ * Plans a restore. It looks at everything and writes nothing.
  *
- * <p>A restore is planned in these steps:
  * <ol>
  * <li>{@link SystemChoice} chooses the system, if the cluster has had several.
  * <li>{@link RestorePlanner} makes a draft for each repository: which backup to begin with, along which timelines recovery
@@ -65,29 +51,20 @@ import reactor.core.scheduler.Scheduler;
  * <li>The result is a {@link RestorePlan}, which the user reads before anything is written.
  * </ol>
  *
- * <p>The plan is carried out in these steps:
- * <ol>
- * <li>{@link #run} runs the plan. If the repository fails in the middle, it makes a new plan with the other
- * repositories and goes on in the same directory.
- * <li>{@link DirectoryRestorer} carries out one plan: it prepares the directories, writes the files and the recovery settings, and
- * puts {@code pg_control} in its place last.
- * <li>{@code files.FileRestorer} puts each file together from the chunks in the repository.
- * <li>PostgreSQL does the rest when the user starts it: it fetches WAL with {@code restore_command} and recovers to the target.
- * </ol>
- *
- * <p>Both methods fail with {@code RefusedForSafety} if the directory or the target does not allow the restore, with {@code
- * IntegrityFailed} if something is missing or damaged, with {@code KeysFailed} if a key of pg_tde cannot be had, with {@code
- * UsageError}, and with the errors of the repository.
+ * @param keys where the keys come from, for clusters that pg_tde encrypts
+ * @param oldKeys those of the cluster that is replaced
  */
-public final class Restore implements AutoCloseable {
-    private final Clock clock;
-    private final Scheduler cpu;
-    private final Scheduler files;
-    private final RestoreCommandLine restoreCommand;
-    private final KeySources keys;
-    private final OldKeys oldKeys;
-    private final RangeReading reading;
-    private final EventLog events;
+public record Planning(
+        Clock clock,
+        Scheduler cpu,
+        Scheduler files,
+        RestoreCommandLine restoreCommand,
+        KeySources keys,
+        OldKeys oldKeys)
+        implements AutoCloseable {
+    public Planning(Clock clock, Scheduler cpu, Scheduler files, RestoreCommandLine restoreCommand, KeySources keys) {
+        this(clock, cpu, files, restoreCommand, keys, new OldKeys(keys.origins(), files));
+    }
 
     /**
      * A repository that a restore may read from.
@@ -98,37 +75,6 @@ public final class Restore implements AutoCloseable {
         public Offer(String repository, Mono<RestoreSource> opening) {
             this(repository, Requirement.REQUIRED, opening);
         }
-    }
-
-    /**
-     * What a finished restore reports. All files are durable.
-     *
-     * @param plan the plan that was carried out. It is not the first one if another repository took over
-     * @param remarks what the user should know now, one line each
-     */
-    public record Done(RestorePlan plan, List<Note> remarks) {
-        public Done {
-            remarks = List.copyOf(remarks);
-        }
-    }
-
-    /** @param keys where the keys come from, for clusters that pg_tde encrypts */
-    public Restore(
-            Clock clock,
-            Scheduler cpu,
-            Scheduler files,
-            RestoreCommandLine restoreCommand,
-            KeySources keys,
-            RangeReading reading,
-            EventLog events) {
-        this.clock = clock;
-        this.cpu = cpu;
-        this.files = files;
-        this.restoreCommand = restoreCommand;
-        this.keys = keys;
-        this.oldKeys = new OldKeys(keys.origins(), files);
-        this.reading = reading;
-        this.events = events;
     }
 
     /**
@@ -152,7 +98,7 @@ public final class Restore implements AutoCloseable {
     }
 
     /** Returns the same failure. After damage, its hint names another backup if one can be restored instead. */
-    private TidemarkException withOtherBackup(TidemarkException failure, RestoreRequest request, List<Offer> offers) {
+    public TidemarkException withOtherBackup(TidemarkException failure, RestoreRequest request, List<Offer> offers) {
         if (failure.kind() != FailureKind.INTEGRITY) {
             return failure;
         }
@@ -172,7 +118,7 @@ public final class Restore implements AutoCloseable {
     }
 
     /** @param before the marker that this restore has written with the plan of a repository that failed; null if nothing is written yet */
-    private RestorePlan plan(
+    public RestorePlan plan(
             RestoreRequest request, List<Offer> offers, SystemChoice systems, @Nullable RestoreMarker before) {
         if (request.goal().target() instanceof RecoveryTarget.Time target
                 && target.time().isAfter(clock.instant())) {
@@ -292,101 +238,14 @@ public final class Restore implements AutoCloseable {
                 || (error instanceof TidemarkException known && known.kind() != FailureKind.USAGE);
     }
 
-    private static RuntimeException firstOf(List<RuntimeException> failures) {
+    /** Returns the failure that is reported. It has the others as suppressed ones. */
+    public static RuntimeException firstOf(List<RuntimeException> failures) {
         if (failures.isEmpty()) {
             return new IllegalStateException("a restore was asked of no repository");
         }
         RuntimeException first = failures.get(0);
         failures.stream().filter(other -> other != first).forEach(first::addSuppressed);
         return first;
-    }
-
-    /**
-     * Carries out a plan, and returns when all files are durable. A restore that was interrupted leaves a marker in the directory, and PostgreSQL does not
-     * start there; the same restore, run again, completes it. After an interrupt nothing more is written.
-     *
-     * <p>If the plan's repository fails in the middle, the others are planned with anew, because each may have other backups and other WAL. Files of the same
-     * backup are written again; files of another backup are removed first. A repository that has failed is not asked again, and {@code restore_command} does
-     * not name it either. If none can take over, this fails with the error of the first one.
-     *
-     * @param offers the repositories that may take over
-     * @param anew is called with each plan that takes over, before it is carried out
-     */
-    public Done run(RestorePlan plan, List<Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
-        try {
-            return withFailover(plan, offers, new ContinuedProgress(progress), anew);
-        } catch (TidemarkException failure) {
-            List<Offer> all = without(plan, offers);
-            all.add(0, new Offer(plan.source().name(), Mono.just(plan.source())));
-            throw withOtherBackup(failure, plan.request().withBackup(plan.backup()), all);
-        }
-    }
-
-    private Done withFailover(RestorePlan first, List<Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
-        List<RuntimeException> failures = new ArrayList<>();
-        List<Note> remarks = new ArrayList<>();
-        RestorePlan plan = first;
-        List<Offer> others = offers;
-        Unfinished before = null;
-        while (true) {
-            DirectoryRestorer restoration =
-                    new DirectoryRestorer(plan, before, progress, reading, oldKeys, restoreCommand, clock, cpu, files);
-            try {
-                remarks.addAll(restoration.run());
-                return new Done(plan, remarks);
-            } catch (SourceLost lost) {
-                failures.add(lost.why());
-                others = without(plan, others);
-                before = restoration.unfinished();
-                RestorePlan next =
-                        takeOver(plan, lost.why(), others, before, failures).orElseThrow(() -> firstOf(failures));
-                String through = next.through().orElse("none of the archive");
-                events.report(Event.of(RestoreEvent.TAKEN_OVER)
-                        .with("repository", next.source().name())
-                        .with("instead", plan.source().name())
-                        .with("backup", next.backup())
-                        .with("through", through));
-                remarks.add(
-                        SERVER.of("repository \"" + plan.source().name() + "\" failed in the middle of the restore ("
-                                + lost.getMessage() + "): restored from \""
-                                + next.source().name() + "\", backup " + next.backup() + ", WAL through " + through));
-                anew.accept(next);
-                plan = next;
-            }
-        }
-    }
-
-    /** Returns the plan of another repository. Empty if none can meet the request; the failure is added then. */
-    private Optional<RestorePlan> takeOver(
-            RestorePlan lost, Throwable why, List<Offer> others, Unfinished before, List<RuntimeException> failures) {
-        if (others.isEmpty()) {
-            return Optional.empty();
-        }
-        events.report(Event.of(RestoreEvent.REPOSITORY_LOST)
-                .with("repository", lost.source().name())
-                .with("why", String.valueOf(why.getMessage())));
-        try {
-            RestorePlan next = plan(
-                    lost.request().withSystem(lost.draft().system().system()),
-                    others,
-                    new SystemChoice(),
-                    before.marker());
-            DraftComparison.requireAsFar(lost.request().goal(), next.draft(), lost.draft(), why);
-            return Optional.of(next.with(lost.holes()));
-        } catch (StoreException | TidemarkException | CryptoException failure) {
-            String hint = failure instanceof TidemarkException ours
-                    ? ours.hint().map("; "::concat).orElse("")
-                    : "";
-            events.report(Event.of(RestoreEvent.NOT_TAKEN_OVER).with("why", failure.getMessage() + hint));
-            failures.add(failure);
-            return Optional.empty();
-        }
-    }
-
-    private static List<Offer> without(RestorePlan plan, List<Offer> offers) {
-        List<Offer> others = new ArrayList<>(offers);
-        others.removeIf(offer -> offer.repository().equals(plan.source().name()));
-        return others;
     }
 
     /** Wipes the keys of the cluster that was replaced. The plans of this object cannot be carried out afterwards. */

@@ -10,17 +10,21 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.Standby;
-import io.tidemark.pipeline.restore.run.Restore;
+import io.tidemark.pipeline.restore.run.Execution;
+import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.saved.OldHost;
 import io.tidemark.pipeline.restore.start.HostNeeds;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.before.UndoneStatement;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,16 +32,20 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One restore, from its order to a data directory. No caller can write the files without passing the guards. The methods block. */
-public final class GuardedRestore implements AutoCloseable {
+/**
+ * The entry to every restore, with its guards. Below it, {@link Planning} makes a plan and {@link Execution} carries it out. The methods block.
+ *
+ * <p>They fail with {@code RefusedForSafety} if the directory or the target does not allow the restore, with {@code IntegrityFailed} if something
+ * is missing or damaged, with {@code KeysFailed} if a key of pg_tde cannot be had, with {@code UsageError}, and with the errors of the repository.
+ */
+public final class Restore implements AutoCloseable {
     private final RestoreOrder order;
     private final RestoreCaller caller;
     private final Site configured;
     private final Site site;
-    private final RestoreOperation operation;
+    private final RestoreSources sources;
     private final @Nullable Refresh refresh;
     private final List<Objection> objections = new ArrayList<>();
     private final Set<Objection> accepted = new HashSet<>();
@@ -53,7 +61,7 @@ public final class GuardedRestore implements AutoCloseable {
             List<Objection> objections) {}
 
     /** Looks for other repositories, if the configuration comes from a recovery sheet. */
-    public GuardedRestore(Site configured, String cluster, RestoreOrder order, RestoreCaller caller) {
+    public Restore(Site configured, String cluster, RestoreOrder order, RestoreCaller caller) {
         InstantSteps.requirePossible(order);
         this.order = order;
         this.caller = caller;
@@ -62,20 +70,21 @@ public final class GuardedRestore implements AutoCloseable {
         OtherRepositories others = new OtherRepositories(configured, cluster, order, caller);
         this.site = others.search();
         others.objection().ifPresent(objections::add);
-        this.operation = new RestoreOperation(
+        this.sources = new RestoreSources(
                 site,
                 site.configuration().cluster(cluster),
                 order.sources().repositories(),
                 order.sources().root(),
                 order.toCreate());
-        operation.onNotice(notice -> objections.add(new Objection(
+    }
+
+    private void objectTo(String notice) {
+        String offer = order.request().command().offer(List.of(new OwnCommand.Option("--despite-notice", null)));
+        objections.add(new Objection(
                 Objection.Kind.REPOSITORY_LEFT,
                 new RefusedForSafety(
                         notice,
-                        "make sure that this is true, and restore from the new place. For the old data: "
-                                + order.request()
-                                        .command()
-                                        .offer(List.of(new OwnCommand.Option("--despite-notice", null)))))));
+                        "make sure that this is true, and restore from the new place. For the old data: " + offer)));
     }
 
     /** Returns the site with the repositories that were found. It lasts until this is closed. */
@@ -87,18 +96,21 @@ public final class GuardedRestore implements AutoCloseable {
     public Planned plan(RunMode mode) {
         Predicate<Objection.Kind> due = kind -> mode.isDryRun() ? kind.stopsADryRun() : kind != Objection.Kind.OLD_HOST;
         requireAccepted(objections, due);
-        RestoreRequest request = refresh == null ? order.request() : refresh.of(order.request(), operation);
+        RestoreRequest request = refresh == null ? order.request() : refresh.of(order.request(), sources);
         UndoneStatement statement = order.before();
         TurningPoint point = statement == null
                 ? null
-                : operation.turningPoint(
+                : sources.turningPoint(
                         request,
                         mode.isDryRun() ? statement.with(UndoneStatement.Reach.ARCHIVE) : statement,
                         caller.choice());
         RestorePlan plan;
         try {
             plan = HostNeeds.noted(
-                    operation.plan(point == null ? following(request) : RestoreOperation.before(point, request)),
+                    planFrom(
+                            sources,
+                            point == null ? following(request) : RestoreSources.before(point, request),
+                            this::objectTo),
                     order.programs(),
                     site.cpu());
         } catch (RefusedForSafety refused) {
@@ -143,19 +155,19 @@ public final class GuardedRestore implements AutoCloseable {
     }
 
     /** @param anew gets each new plan if a repository fails and another one takes over */
-    public Restore.Done run(Planned planned, Progress progress, Consumer<RestorePlan> anew) {
+    public Restored run(Planned planned, Progress progress, Consumer<RestorePlan> anew) {
         confirm(planned);
         if (refresh != null) {
             refresh.admit(planned.plan());
         }
-        InstantSteps instant = new InstantSteps(site, operation);
+        InstantSteps instant = new InstantSteps(site, sources);
         AtomicReference<RestorePlan> claimed = new AtomicReference<>(planned.plan());
         List<String> notes = new ArrayList<>();
-        Restore.Done done;
+        Restored done;
         try {
             claim(instant, planned.plan(), notes);
             notes.addAll(instant.endEarlier(planned.plan()));
-            done = operation.run(planned.plan(), progress, next -> {
+            done = execute(sources, planned.plan(), progress, next -> {
                 instant.release(claimed.getAndSet(next));
                 claim(instant, next, notes);
                 anew.accept(next);
@@ -168,10 +180,52 @@ public final class GuardedRestore implements AutoCloseable {
             new OldHost(done.plan()).requireStillSilent();
         }
         instant.mount(done.plan());
-        return new Restore.Done(
-                done.plan(),
-                Stream.concat(done.remarks().stream(), SERVER.of(notes).stream())
-                        .toList());
+        return done.with(SERVER.of(notes));
+    }
+
+    /** Plans a copy for a scratch server. It replaces no cluster and nobody can accept an objection for it, so it has fewer guards. Writes nothing. */
+    public static RestorePlan planScratchCopy(
+            RestoreSources sources, RestoreRequest request, Path data, Path tablespaces) {
+        RestorePlan plan = planFrom(sources, request.within(data, tablespaces), notice -> {
+            throw new RefusedForSafety(
+                    notice,
+                    "configure the new repository. If you want the old data, `tidemark restore --despite-notice` restores it");
+        });
+        if (request.goal().target().kind() != RecoveryTarget.Kind.LATEST) {
+            plan.draft().stop().requireValidDatabases();
+        }
+        return plan;
+    }
+
+    /** Writes the files of such a copy; see {@link #run}. */
+    public static Restored runScratchCopy(
+            RestoreSources sources, RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
+        return execute(sources, plan, progress, anew);
+    }
+
+    /** @param noticeReader gets the notice if the cluster has left every repository that answers */
+    private static RestorePlan planFrom(RestoreSources sources, RestoreRequest request, Consumer<String> noticeReader) {
+        sources.creation().requireOutside(request.destination().directory());
+        RestorePlan plan;
+        try {
+            plan = sources.planning()
+                    .plan(request.keeping(sources.cluster().excluded()), sources.offers(), sources.systemChoice());
+        } catch (RefusedForSafety refused) {
+            // A target may be out of reach only because the cluster has moved.
+            sources.leavingNotice().ifPresent(noticeReader);
+            throw refused;
+        }
+        sources.leavingNotice().ifPresent(noticeReader);
+        return sources.creation().announcedIn(plan);
+    }
+
+    private static Restored execute(
+            RestoreSources sources, RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
+        List<String> created = sources.creation().create(plan);
+        Site site = sources.site();
+        return new Execution(sources.planning(), RangeReading.of(site.configuration()), site.events())
+                .run(plan, sources.offers(), progress, anew)
+                .with(SERVER.of(created));
     }
 
     /** A copy may come from a repository that this host can only read. */
@@ -231,7 +285,7 @@ public final class GuardedRestore implements AutoCloseable {
 
     @Override
     public void close() {
-        operation.close();
+        sources.close();
         if (site != configured) {
             site.close();
         }
