@@ -22,6 +22,7 @@ import io.tidemark.pipeline.check.host.TdeCertificatesProbe;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.recovery.FailoverProbe;
@@ -61,6 +62,7 @@ import io.tidemark.sinks.ObjectStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -297,7 +299,19 @@ public final class CheckOperation {
         }
     }
 
-    public static CheckedRepository repository(Site site, ClusterSettings cluster, RepositorySettings repository) {
+    /** Returns a warning for each rule by which a bucket deletes or archives objects, as far as this identity may read them. */
+    public static List<Finding> lifecycleWarnings(Site site, ClusterSettings cluster) {
+        List<Finding> found = new ArrayList<>();
+        site.configuration()
+                .repositories(List.of())
+                .forEach(one -> new LifecycleProbe(repository(site, cluster, one))
+                        .examine(new ProbeReport("lifecycle", found::add)));
+        return found.stream()
+                .filter(finding -> finding.verdict() == Verdict.WARN)
+                .toList();
+    }
+
+    private static CheckedRepository repository(Site site, ClusterSettings cluster, RepositorySettings repository) {
         ObjectStore store = site.store(cluster, repository);
         return CheckedRepository.of(
                 repository.name(),

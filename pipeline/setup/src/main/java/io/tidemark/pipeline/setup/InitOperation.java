@@ -10,11 +10,6 @@ import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.ShownCommand;
-import io.tidemark.pipeline.check.CheckOperation;
-import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.ProbeReport;
-import io.tidemark.pipeline.check.probe.Verdict;
-import io.tidemark.pipeline.check.store.LifecycleProbe;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.KeysetSpares;
@@ -152,17 +147,6 @@ public record InitOperation(Site site, ClusterSettings cluster) {
             }
         }
         return warnings;
-    }
-
-    /** Returns a warning for each rule by which a bucket deletes or archives objects, as far as this identity may read them. */
-    public List<Finding> lifecycleWarnings() {
-        List<Finding> found = new ArrayList<>();
-        repositories()
-                .forEach(one -> new LifecycleProbe(CheckOperation.repository(site, cluster, one))
-                        .examine(new ProbeReport("lifecycle", found::add)));
-        return found.stream()
-                .filter(finding -> finding.verdict() == Verdict.WARN)
-                .toList();
     }
 
     /** Returns the system identifier of the data directory; null if none is configured, or initdb has not run yet. */

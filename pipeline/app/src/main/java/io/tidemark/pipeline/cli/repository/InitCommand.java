@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.check.CheckOperation;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -131,7 +132,7 @@ public final class InitCommand implements Verb {
     }
 
     public static void warnOfLifecycle(CommandContext context, InitOperation init) {
-        init.lifecycleWarnings()
+        CheckOperation.lifecycleWarnings(init.site(), init.cluster())
                 .forEach(rule -> context.console()
                         .err()
                         .println(Printable.of("tidemark: warning: " + rule.text() + "; " + rule.hint())));
