@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.it.s3.commands.BucketCommands;
 import io.tidemark.it.s3.proxy.FaultPlan;
-import io.tidemark.pipeline.backup.FakeCluster;
+import io.tidemark.pipeline.backup.source.FakeCluster;
 import io.tidemark.pipeline.postgres.wal.MadeSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;

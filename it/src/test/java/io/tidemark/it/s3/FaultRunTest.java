@@ -9,7 +9,7 @@ import io.tidemark.it.s3.commands.BucketCommands;
 import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.Fault;
 import io.tidemark.it.s3.proxy.FaultPlan;
-import io.tidemark.pipeline.backup.FakeCluster;
+import io.tidemark.pipeline.backup.source.FakeCluster;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.repair.Repair;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.ProgramUnderTest.Ended;
-import io.tidemark.pipeline.backup.FakeCluster;
+import io.tidemark.pipeline.backup.source.FakeCluster;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

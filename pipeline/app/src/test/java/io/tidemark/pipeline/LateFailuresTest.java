@@ -2,7 +2,7 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.backup.pack.EarlierLost;
+import io.tidemark.pipeline.backup.run.EarlierLost;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.request.SourceLost;
 import io.tidemark.sinks.StoreUnavailable;

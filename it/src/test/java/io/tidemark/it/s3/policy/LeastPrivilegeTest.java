@@ -6,7 +6,7 @@ import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.SignedRequests;
 import io.tidemark.it.s3.commands.BucketCommands;
-import io.tidemark.pipeline.backup.FakeCluster;
+import io.tidemark.pipeline.backup.source.FakeCluster;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

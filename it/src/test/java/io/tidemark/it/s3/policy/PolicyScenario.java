@@ -6,7 +6,7 @@ import io.tidemark.it.s3.Identity;
 import io.tidemark.it.s3.S3Proxy;
 import io.tidemark.it.s3.commands.BucketCommands;
 import io.tidemark.it.s3.proxy.ChaosProxy;
-import io.tidemark.pipeline.backup.FakeCluster;
+import io.tidemark.pipeline.backup.source.FakeCluster;
 import io.tidemark.pipeline.postgres.wal.MadeSegment;
 import java.io.IOException;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.api;
 
 import io.tidemark.pipeline.backup.BackupOperation;
-import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.request.BackupParts;
+import io.tidemark.pipeline.backup.source.OnlineBackup;
 import io.tidemark.pipeline.base.config.BackupDefaults;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 

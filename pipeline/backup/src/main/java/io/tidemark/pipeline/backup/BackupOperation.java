@@ -14,6 +14,8 @@ import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.backup.source.DirectoryBackup;
+import io.tidemark.pipeline.backup.source.OnlineBackup;
 import io.tidemark.pipeline.backup.tde.TdeAccess;
 import io.tidemark.pipeline.base.config.BackupDefaults;
 import io.tidemark.pipeline.base.config.ClusterSettings;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup;
 
-import io.tidemark.pipeline.backup.online.OnlineServer;
+import io.tidemark.pipeline.backup.source.OnlineBackup;
+import io.tidemark.pipeline.backup.source.OnlineServer;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.NodeName;
 import io.tidemark.pipeline.base.failure.UsageError;

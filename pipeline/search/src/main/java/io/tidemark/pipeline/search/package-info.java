@@ -1,8 +1,6 @@
 /**
- * The operations behind {@code info}, {@code timeline} and {@code wal}: they ask one repository after the other.
- * Start with {@link io.tidemark.pipeline.check.InfoOperation}.
- * Flow: settings -> open a repository -> a question in {@code search} -> an Answer, which holds the result or the failure.
- * Prints nothing.
+ * Answers questions about repositories, and writes nothing but caches. Start with {@link WalQueryOperation}.
+ * Flow: settings -> open a repository -> a question in a package below this one -> an Answer, which holds the result or the failure.
  */
 @NullMarked
 package io.tidemark.pipeline.search;

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.maintenance.init.InitOperation;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ServerFacts;

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.cli.backup;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupOperation;
-import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
+import io.tidemark.pipeline.backup.source.OnlineBackup;
 import io.tidemark.pipeline.base.config.BackupDefaults;
 import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.declaration.Settings;

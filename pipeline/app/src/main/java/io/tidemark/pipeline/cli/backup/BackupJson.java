@@ -2,11 +2,11 @@ package io.tidemark.pipeline.cli.backup;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.backup.OnlineBackup;
-import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupResult.BadFile;
+import io.tidemark.pipeline.backup.source.OnlineBackup;
+import io.tidemark.pipeline.backup.source.OnlineServer;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.Message;

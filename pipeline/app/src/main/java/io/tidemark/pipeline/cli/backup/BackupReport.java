@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.backup;
 
-import io.tidemark.pipeline.backup.OnlineBackup;
-import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupResult.BadFile;
 import io.tidemark.pipeline.backup.request.BackupResult.Reading;
+import io.tidemark.pipeline.backup.source.OnlineBackup;
+import io.tidemark.pipeline.backup.source.OnlineServer;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.cli.text.Amounts;

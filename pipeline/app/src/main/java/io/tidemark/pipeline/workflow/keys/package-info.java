@@ -1,4 +1,7 @@
-/** Revokes or destroys a key at a KMIP server, after {@code workflow.keys.KeyNeeds} has said what needs it. */
+/**
+ * Changes and retires keys. {@code KeyNeeds} says what would be lost without one, from the repositories and from the running servers
+ * ({@code ServerNeeds}). What cannot be read counts as needed.
+ */
 @NullMarked
 package io.tidemark.pipeline.workflow.keys;
 

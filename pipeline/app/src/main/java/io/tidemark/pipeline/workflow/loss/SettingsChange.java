@@ -3,7 +3,7 @@ package io.tidemark.pipeline.workflow.loss;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.backup.request.Exclusions;
-import io.tidemark.pipeline.backup.server.NeededFiles;
+import io.tidemark.pipeline.backup.source.NeededFiles;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;

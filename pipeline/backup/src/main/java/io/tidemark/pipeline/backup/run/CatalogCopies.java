@@ -1,9 +1,8 @@
 package io.tidemark.pipeline.backup.run;
 
 import io.tidemark.crypto.postgres.ForkNumber;
-import io.tidemark.pipeline.backup.piece.Piece;
-import io.tidemark.pipeline.backup.piece.Piece.Chunk;
-import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.run.Piece.Chunk;
+import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.wal.heap.HeapPage;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;

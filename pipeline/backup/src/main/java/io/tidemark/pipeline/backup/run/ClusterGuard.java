@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup.run;
 
-import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.repository.catalog.cluster.BackupListing;

@@ -4,7 +4,6 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.backup.request.TargetSet;

@@ -4,11 +4,6 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.pipeline.base.control.Together.alongside;
 import static io.tidemark.pipeline.base.control.Together.together;
 
-import io.tidemark.pipeline.backup.parent.BackedUpCluster;
-import io.tidemark.pipeline.backup.parent.EarlierPages;
-import io.tidemark.pipeline.backup.parent.IndexRoom;
-import io.tidemark.pipeline.backup.parent.ParentSearch;
-import io.tidemark.pipeline.backup.parent.ReusedPacks;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.TargetSet;

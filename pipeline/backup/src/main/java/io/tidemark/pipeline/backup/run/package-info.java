@@ -1,7 +1,10 @@
 /**
- * The steps that the backups of a running and of a stopped server share: announce the backup, choose its parent, pack its pieces, and
- * write the manifest.
- * Start with {@link io.tidemark.pipeline.backup.run.BackupRun}.
+ * Stores the pieces of a cluster's files: announces the backup, chooses its parent, fills packs, and writes the manifest.
+ * Start with {@link BackupRun}.
+ * Flow: SourceEntry -> FileCut -> Piece -> EncryptionDetector -> ChunkWork (decrypt, check, compress) -> Packing -> Evidence, which FinalCheck
+ * compares with the source.
+ * {@code ParentSearch} chooses the earlier backup, {@code EarlierPages} knows its files, and {@code KnownFile} decides page by page what has changed.
+ * Pages are only reused if their content is the same, or if the file system proves that a file was not touched.
  * Source: docs/FORMAT.md.
  */
 @NullMarked

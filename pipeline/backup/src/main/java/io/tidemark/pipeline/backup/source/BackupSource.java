@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.piece.SourceEntry;
-import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
-import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.Exclusions;
+import io.tidemark.pipeline.backup.run.SourceEntry;
+import io.tidemark.pipeline.backup.run.SourceEntry.SourceDirectory;
+import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;

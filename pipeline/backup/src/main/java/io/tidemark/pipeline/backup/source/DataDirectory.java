@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.run.FileStat;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;

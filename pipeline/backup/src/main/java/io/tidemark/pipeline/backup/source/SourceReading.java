@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.piece.ChunkEnd;
-import io.tidemark.pipeline.backup.piece.ChunkSlot;
-import io.tidemark.pipeline.backup.piece.Evidence;
-import io.tidemark.pipeline.backup.piece.FileProgress;
-import io.tidemark.pipeline.backup.piece.FileStat;
-import io.tidemark.pipeline.backup.piece.Piece;
-import io.tidemark.pipeline.backup.piece.Piece.Chunk;
-import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.run.ChunkEnd;
+import io.tidemark.pipeline.backup.run.ChunkSlot;
+import io.tidemark.pipeline.backup.run.Evidence;
+import io.tidemark.pipeline.backup.run.FileProgress;
+import io.tidemark.pipeline.backup.run.FileStat;
+import io.tidemark.pipeline.backup.run.Piece;
+import io.tidemark.pipeline.backup.run.Piece.Chunk;
+import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.piece.FileStat;
-import io.tidemark.pipeline.backup.piece.SourceEntry;
-import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
-import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
-import io.tidemark.pipeline.backup.piece.SourceEntry.SourceLink;
 import io.tidemark.pipeline.backup.request.Exclusions;
+import io.tidemark.pipeline.backup.run.FileStat;
+import io.tidemark.pipeline.backup.run.SourceEntry;
+import io.tidemark.pipeline.backup.run.SourceEntry.SourceDirectory;
+import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.run.SourceEntry.SourceLink;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.LinkTarget;

@@ -1,11 +1,10 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.piece.Evidence;
-import io.tidemark.pipeline.backup.piece.FileStat;
-import io.tidemark.pipeline.backup.piece.FinalCheck;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.SourceFailure;
-import io.tidemark.pipeline.backup.server.FoundConfiguration;
+import io.tidemark.pipeline.backup.run.Evidence;
+import io.tidemark.pipeline.backup.run.FileStat;
+import io.tidemark.pipeline.backup.run.FinalCheck;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;

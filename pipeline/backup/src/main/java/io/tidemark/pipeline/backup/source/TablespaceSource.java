@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.run.FileStat;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.backup.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.backup.Shelf;
+import io.tidemark.pipeline.backup.source.Shelf;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;

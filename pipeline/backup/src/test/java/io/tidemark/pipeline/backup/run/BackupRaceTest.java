@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.backup.Shelf;
 import io.tidemark.pipeline.backup.request.BackupParts.Claim;
 import io.tidemark.pipeline.backup.request.BackupParts.Rivals;
 import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.TargetSet;
+import io.tidemark.pipeline.backup.source.Shelf;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.Busy;

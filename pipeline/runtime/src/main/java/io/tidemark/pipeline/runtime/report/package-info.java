@@ -1,4 +1,4 @@
-/** Text that commands and the daemon share: the version of this build, and the escaping of names for logs and terminals. */
+/** What commands, the daemon and the Java API need to report: the kind of a failure, and the escaping of names for logs and terminals. */
 @NullMarked
 package io.tidemark.pipeline.runtime.report;
 

@@ -1,7 +1,0 @@
-package io.tidemark.pipeline.backup.piece;
-
-/** Whether a chunk is the last one of its file. */
-public enum ChunkEnd {
-    OF_FILE,
-    NOT_YET
-}

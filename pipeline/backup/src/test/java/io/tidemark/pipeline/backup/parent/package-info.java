@@ -1,4 +1,0 @@
-@NullMarked
-package io.tidemark.pipeline.backup.parent;
-
-import org.jspecify.annotations.NullMarked;
