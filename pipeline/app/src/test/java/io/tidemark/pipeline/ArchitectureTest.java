@@ -2,10 +2,6 @@ package io.tidemark.pipeline;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,23 +12,16 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.lang.ArchCondition;
-import com.tngtech.archunit.lang.ConditionEvents;
-import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.tidemark.pipeline.base.event.EventKind;
-import io.tidemark.pipeline.base.failure.Detour;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
-import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.sinks.ObjectStore;
+import io.tidemark.pipeline.restore.Restore;
+import io.tidemark.pipeline.restore.RestoreSources;
+import io.tidemark.pipeline.restore.plan.Planning;
+import io.tidemark.pipeline.restore.run.Execution;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,14 +30,13 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The folder tree is the architecture: who may know whom, module by module and inside the pipeline (docs/ARCHITECTURE.md). */
 @Tag("slow")
 final class ArchitectureTest {
-    private static final JavaClasses ALL = new ClassFileImporter()
+    static final JavaClasses ALL = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.tidemark");
@@ -208,117 +196,6 @@ final class ArchitectureTest {
     }
 
     @Test
-    void everyClass_isFinalAbstractSealedOrOfAClosedKind() {
-        classes()
-                .that(new DescribedPredicate<JavaClass>("are plain named classes") {
-                    @Override
-                    public boolean test(JavaClass type) {
-                        return !type.isInterface()
-                                && !type.isEnum()
-                                && !type.isRecord()
-                                && !type.isAnonymousClass()
-                                && !type.getSimpleName().isEmpty();
-                    }
-                })
-                .should(new ArchCondition<JavaClass>("be final or abstract") {
-                    @Override
-                    public void check(JavaClass type, ConditionEvents events) {
-                        boolean closed = type.getModifiers().contains(JavaModifier.FINAL)
-                                || type.getModifiers().contains(JavaModifier.ABSTRACT)
-                                || type.reflect().isSealed();
-                        events.add(new SimpleConditionEvent(type, closed, type.getName() + " is open for inheritance"));
-                    }
-                })
-                .check(ALL);
-    }
-
-    @Test
-    void fields_areNeitherOptionalNorMutableAndShared() {
-        fields().should().notHaveRawType(java.util.Optional.class).check(ALL);
-        fields().that().arePublic().should().beFinal().check(ALL);
-        fields().that().areStatic().should().beFinal().check(ALL);
-    }
-
-    @Test
-    void names_sayTheIdea() {
-        noClasses()
-                .should()
-                .haveNameMatching(".*\\.(\\w*(Utils?|Helper|Manager|Impl)|Default\\w+|Abstract\\w+Base)")
-                .because("the idea has a name, or the method belongs to the type that it is about")
-                .check(ALL);
-        classes()
-                .that(are(resideInAPackage("io.tidemark.sinks.decorator..")))
-                .and()
-                .areAssignableTo(ObjectStore.class)
-                .should()
-                .haveSimpleNameEndingWith("Store")
-                .because("beside them lies only what they are made of")
-                .check(ALL);
-    }
-
-    @Test
-    void packages_areNullMarkedAndMapped() {
-        Set<String> unmarked = new TreeSet<>();
-        for (JavaClass type : ALL) {
-            boolean marked = type.getPackage().isAnnotatedWith(NullMarked.class);
-            if (!marked) {
-                unmarked.add(type.getPackageName());
-            }
-        }
-        assertThat(unmarked).as("packages without a @NullMarked package-info").isEmpty();
-    }
-
-    @Test
-    void publicMethods_takeNoBooleans() {
-        methods()
-                .that()
-                .arePublic()
-                .and()
-                .areDeclaredInClassesThat()
-                .arePublic()
-                .should(new ArchCondition<JavaMethod>("take no boolean parameter") {
-                    @Override
-                    public void check(JavaMethod method, ConditionEvents events) {
-                        boolean component = method.getOwner().isRecord();
-                        for (JavaType parameter : method.getParameterTypes()) {
-                            if (!component && parameter.getName().equals("boolean")) {
-                                events.add(SimpleConditionEvent.violated(method, method.getFullName()));
-                            }
-                        }
-                    }
-                })
-                .because("a literal boolean says nothing at the call")
-                .check(ALL);
-    }
-
-    @Test
-    void reactiveMethods_declareNoCheckedExceptions() {
-        methods()
-                .that()
-                .haveRawReturnType(reactor.core.publisher.Mono.class)
-                .or()
-                .haveRawReturnType(reactor.core.publisher.Flux.class)
-                .should()
-                .notDeclareThrowableOfType(Exception.class)
-                .check(ALL);
-    }
-
-    /** The log takes any other exception for a bug if it arrives after its flow has ended. */
-    @Test
-    void uncheckedExceptions_ofThePipeline_areFailuresOrDetours() {
-        // These never pass through one of our flows.
-        Set<String> synchronous = Set.of("PassedOn", "Malformed", "Unusual", "TidemarkFailure");
-        assertThat(ALL.stream()
-                        .filter(type -> type.getPackageName().startsWith("io.tidemark.pipeline"))
-                        .filter(type -> type.isAssignableTo(RuntimeException.class))
-                        .filter(type -> !type.isAssignableTo(TidemarkException.class))
-                        .filter(type -> !type.isAssignableTo(UncheckedIOException.class))
-                        .filter(type -> !type.isAssignableTo(Detour.class))
-                        .map(JavaClass::getSimpleName))
-                .containsExactlyInAnyOrderElementsOf(synchronous);
-    }
-
-    @Test
     void exitCodes_areReadByTheCommandLineAlone() {
         noClasses()
                 .that()
@@ -354,6 +231,20 @@ final class ArchitectureTest {
                 .callConstructorWhere(DescribedPredicate.describe(
                         "it refuses for safety", call -> call.getTargetOwner().isEquivalentTo(RefusedForSafety.class)))
                 .because("a guard in a command does not protect the Java API or the daemon")
+                .check(ALL);
+    }
+
+    @Test
+    void everyRestore_passesItsOneEntry() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(Restore.class, RestoreSources.class, Planning.class, Execution.class)
+                .should()
+                .callConstructorWhere(DescribedPredicate.describe(
+                        "it plans or carries out a restore",
+                        call -> call.getTargetOwner().isEquivalentTo(Planning.class)
+                                || call.getTargetOwner().isEquivalentTo(Execution.class)))
+                .because("Restore has the guards")
                 .check(ALL);
     }
 
@@ -407,23 +298,6 @@ final class ArchitectureTest {
             }
         }
         assertThat(unknown).as("classes that do not exist").isEmpty();
-    }
-
-    /** Alarms look for a code, so no code may mean two things. */
-    @Test
-    void eventCodes_areUnique() throws ReflectiveOperationException {
-        List<String> codes = new ArrayList<>();
-        for (JavaClass type : ALL) {
-            for (JavaField field : type.getFields()) {
-                if (field.getRawType().isEquivalentTo(EventKind.class)
-                        && field.getModifiers().contains(JavaModifier.STATIC)) {
-                    Field constant = field.reflect();
-                    constant.setAccessible(true);
-                    codes.add(((EventKind) constant.get(null)).code());
-                }
-            }
-        }
-        assertThat(codes).isNotEmpty().doesNotHaveDuplicates();
     }
 
     /** A setting without effect would be a lie in the operator's file: each component of the records is asked for outside config. */

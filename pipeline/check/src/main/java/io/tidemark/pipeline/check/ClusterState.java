@@ -19,16 +19,16 @@ import reactor.core.scheduler.Scheduler;
  *
  * @param server asked only once, even if several probes need it
  */
-public record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<ServerState> server, Scheduler files) {
+record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<ServerState> server, Scheduler files) {
     /** Returns the WAL that waits for the archiver, anew for each subscriber. */
-    public Mono<WaitingWal> waiting() {
+    Mono<WaitingWal> waiting() {
         return server.flatMap(access::waiting)
                 .onErrorComplete()
                 .switchIfEmpty(walDirectory().map(WalDirectory::waiting));
     }
 
     /** Emits what the server and this host show of pg_wal. */
-    public Mono<Observation.Wal> wal() {
+    Mono<Observation.Wal> wal() {
         return Mono.zip(
                         walDirectory().singleOptional(),
                         waiting().singleOptional(),
@@ -53,7 +53,7 @@ public record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<Se
     }
 
     /** Returns the system of the server, or else that of the data directory; empty if neither is known. */
-    public Mono<LocalSystem> local() {
+    Mono<LocalSystem> local() {
         return server.onErrorComplete()
                 .mapNotNull(state -> state.systemIdentifier() == null
                         ? null

@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
  * @param unstored looks for commits that none of these repositories has
  * @param timeUp ends each observation, so that a store that hangs hides nothing else
  */
-public record HealthProbe(
+record HealthProbe(
         ClusterSettings cluster,
         Mono<LocalSystem> local,
         Mono<Observation.Wal> wal,

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the transactions that may be the DELETE or the UPDATE of {@code --before}, and lets a person choose one. */
-public final class CandidateQuestion implements Candidates.Choice {
+final class CandidateQuestion implements Candidates.Choice {
 
     private final Output err;
     private final @Nullable Confirmation person;
@@ -27,12 +27,12 @@ public final class CandidateQuestion implements Candidates.Choice {
     }
 
     /** Asks at a terminal, and refuses without one. */
-    public static CandidateQuestion asking(CommandContext context) {
+    static CandidateQuestion asking(CommandContext context) {
         return new CandidateQuestion(context.console().err(), Confirmation.at(context));
     }
 
     /** For {@code --yes}: prints the list and refuses. */
-    public static CandidateQuestion listing(CommandContext context) {
+    static CandidateQuestion listing(CommandContext context) {
         return new CandidateQuestion(context.console().err(), null);
     }
 

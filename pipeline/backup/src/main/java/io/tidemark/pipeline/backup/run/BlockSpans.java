@@ -9,10 +9,10 @@ import java.util.List;
  * Collects ascending block numbers as spans of neighbouring blocks. When there are too many spans, the last one grows to cover
  * all further blocks.
  */
-public final class BlockSpans {
+final class BlockSpans {
     private final List<PageSpan> spans = new ArrayList<>();
 
-    public void add(long block) {
+    void add(long block) {
         int last = spans.size() - 1;
         PageSpan before = last < 0 ? null : spans.get(last);
         if (before != null
@@ -27,7 +27,7 @@ public final class BlockSpans {
         return spans.isEmpty();
     }
 
-    public List<PageSpan> list() {
+    List<PageSpan> list() {
         return List.copyOf(spans);
     }
 }

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * Does the expensive work on a chunk: decryption, page digests, page checksums, compression. Used by many threads at once; does
  * no I/O.
  */
-public final class ChunkWork implements AutoCloseable {
+final class ChunkWork implements AutoCloseable {
     private final Supplier<PageDigests> newDigests;
     private final PageDigests.Kind kind;
     private final int level;
@@ -36,7 +36,7 @@ public final class ChunkWork implements AutoCloseable {
      * @param level compression level of Zstandard
      * @param pageBytes the cluster's block size
      */
-    public ChunkWork(Supplier<PageDigests> newDigests, PageDigests.Kind kind, int level, int pageBytes) {
+    ChunkWork(Supplier<PageDigests> newDigests, PageDigests.Kind kind, int level, int pageBytes) {
         this.newDigests = newDigests;
         this.kind = kind;
         this.level = level;
@@ -67,7 +67,7 @@ public final class ChunkWork implements AutoCloseable {
      *
      * @param known what an earlier backup has of the file
      */
-    public Chunk done(Chunk chunk, KnownFile known, Stages stages) {
+    Chunk done(Chunk chunk, KnownFile known, Stages stages) {
         Tools kept = idle.poll();
         Tools tools = kept == null ? new Tools(newDigests.get(), level, pageBytes) : kept;
         try {
@@ -96,25 +96,25 @@ public final class ChunkWork implements AutoCloseable {
 
     /** Leads a chunk through its stages. Each stage returns a type that offers only the next one. */
     @FunctionalInterface
-    public interface Stages {
+    interface Stages {
         Findings apply(Read chunk);
     }
 
     /** A chunk as it was read. If only some pages were read, the others are zeros in the slot, which pass the decryption and the checks. */
     @FunctionalInterface
-    public interface Read {
+    interface Read {
         /** Removes pg_tde's encryption, if there is any and its key is known. */
         Decrypted decrypt();
     }
 
     @FunctionalInterface
-    public interface Decrypted {
+    interface Decrypted {
         /** Computes the digests of the pages, and checks their checksums. */
         Checked check();
     }
 
     @FunctionalInterface
-    public interface Checked {
+    interface Checked {
         /** Compresses the pages that no earlier backup has. */
         Findings compress();
     }

@@ -18,7 +18,7 @@ import reactor.core.scheduler.Scheduler;
  * @param directory for the temporary file
  * @param files the threads that may fill an index
  */
-public record IndexRoom(long heapBytes, Path directory, Scheduler files) {
+record IndexRoom(long heapBytes, Path directory, Scheduler files) {
     private static final int ZEROS = 1 << 16;
 
     /** Returns a buffer of zeros. Blocks. */

@@ -20,7 +20,7 @@ import reactor.core.publisher.Flux;
  * lie in buffers of 1 MiB outside the heap, which {@link #release} frees. For one thread until {@link #end}, then for any
  * number.
  */
-public final class NewPack {
+final class NewPack {
     private static final int SLAB_BYTES = 1 << 20;
 
     private final int number;
@@ -56,24 +56,24 @@ public final class NewPack {
         withDigest = factsOf;
     }
 
-    public int number() {
+    int number() {
         return number;
     }
 
     /** Returns the compressed chunks, given. They are the same at each call. Must not be used after {@link #release}. */
-    public Flux<ByteBuf> frames() {
+    Flux<ByteBuf> frames() {
         // After a cancellation, Flux.fromIterable would discard the other slabs, which the next attempt needs.
         return Flux.range(0, slabs.size()).map(index -> slabs.get(index).retainedDuplicate());
     }
 
     /** Returns the length of the sealed object in bytes. */
-    public long objectLength() {
+    long objectLength() {
         int json = facts().toJson().getBytes(StandardCharsets.UTF_8).length;
         return SealGeometry.sealedLength(length + FactsFrame.HEADER_BYTES + json + FactsFrame.FOOTER_BYTES);
     }
 
     /** Returns the metadata. The first call reads all of the content. */
-    public synchronized Facts facts() {
+    synchronized Facts facts() {
         if (withDigest == null) {
             throw new IllegalStateException("pack " + number + " is still being filled");
         }
@@ -86,7 +86,7 @@ public final class NewPack {
     }
 
     /** Waits for a thread that is computing the digest. */
-    public synchronized void release() {
+    synchronized void release() {
         slabs.forEach(ByteBuf::release);
         slabs.clear();
     }

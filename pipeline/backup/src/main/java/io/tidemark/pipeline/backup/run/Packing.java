@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Turns pieces into packs. Appends each chunk to a pack and, after a file's last chunk, the file's layout; then adds the file's
  * line to the entries of the manifest. For one thread at a time; {@link #close} may come from another.
  */
-public final class Packing implements AutoCloseable {
+final class Packing implements AutoCloseable {
     private final PackBuilder packs;
     private final EntrySort entries;
     private final int pageBytes;
@@ -61,7 +61,7 @@ public final class Packing implements AutoCloseable {
     private boolean closed;
 
     /** @param slots receives slots that are free again */
-    public Packing(
+    Packing(
             BackupLabel label,
             BackupSettings settings,
             Clock clock,
@@ -78,7 +78,7 @@ public final class Packing implements AutoCloseable {
     }
 
     /** Adds a piece. Returns the packs that it has completed. */
-    public synchronized List<NewPack> accept(Piece piece) throws IOException {
+    synchronized List<NewPack> accept(Piece piece) throws IOException {
         if (closed) {
             return List.of();
         }
@@ -89,17 +89,17 @@ public final class Packing implements AutoCloseable {
     }
 
     /** Starts numbering new packs above {@code number}. Called before the first piece. */
-    public synchronized void beginAbove(int number) {
+    synchronized void beginAbove(int number) {
         packs.beginAbove(number);
     }
 
     /** Returns how many bytes the files need of each pack, by its number. Complete after the last piece. */
-    public synchronized Map<Integer, Long> used() {
+    synchronized Map<Integer, Long> used() {
         return used;
     }
 
     /** Fails if a file refers to a pack that is not among these. Called after the last piece. */
-    public synchronized void requireAmong(List<ManifestLine.Pack> stored) {
+    synchronized void requireAmong(List<ManifestLine.Pack> stored) {
         Set<Integer> missing = new TreeSet<>(used.keySet());
         stored.forEach(pack -> missing.remove(pack.number()));
         if (!missing.isEmpty()) {
@@ -108,12 +108,12 @@ public final class Packing implements AutoCloseable {
     }
 
     /** Returns the key captures of unchanged files. Complete after the last piece. */
-    public synchronized Set<Capture> keys() {
+    synchronized Set<Capture> keys() {
         return keys;
     }
 
     /** Returns the last pack. Called after the last piece. */
-    public synchronized List<NewPack> end() {
+    synchronized List<NewPack> end() {
         if (closed) {
             return List.of();
         }

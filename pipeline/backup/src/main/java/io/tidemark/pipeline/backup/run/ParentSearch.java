@@ -28,7 +28,7 @@ import reactor.core.publisher.Mono;
  * Finds the earlier backup that the next one builds on, its "parent": the latest backup in this cluster's own past that is
  * complete in all repositories.
  */
-public final class ParentSearch {
+final class ParentSearch {
     /**
      * How many backups are tried. If the last ones all belong to another branch of the cluster's history, older ones are of no
      * use either.
@@ -48,7 +48,7 @@ public final class ParentSearch {
     private final BackupFormat format;
 
     /** @param repositories those that the new backup goes to; only the first one is read */
-    public ParentSearch(BackedUpCluster origin, List<SealedObjects> repositories, IndexRoom room, BackupFormat format) {
+    ParentSearch(BackedUpCluster origin, List<SealedObjects> repositories, IndexRoom room, BackupFormat format) {
         this.room = room;
         this.format = format;
         this.origin = origin;
@@ -65,7 +65,7 @@ public final class ParentSearch {
      * @param now interrupted backups of the last days before this time are continued
      * @param historyStored completes when the repositories have the history file of the cluster's timeline
      */
-    public Mono<EarlierPages> search(Instant now, Mono<Void> historyStored) {
+    Mono<EarlierPages> search(Instant now, Mono<Void> historyStored) {
         return sequential(new Inventory(first, origin.system())::readKeptBackups)
                 .delayUntil(headers -> historyStored)
                 .flatMap(headers -> headers.isEmpty()
@@ -78,7 +78,7 @@ public final class ParentSearch {
     }
 
     /** For a full backup: only continues a full backup that was interrupted. */
-    public Mono<EarlierPages> searchForFull(Instant now) {
+    Mono<EarlierPages> searchForFull(Instant now) {
         return withInterrupted(EarlierPages.none("it was asked for"), now);
     }
 
@@ -92,7 +92,7 @@ public final class ParentSearch {
     }
 
     /** Returns whether nobody has begun to remove these backups. Asked after the new backup's intent names them. */
-    public Mono<Boolean> isKept(SealedObjects repository, EarlierPages pages) {
+    Mono<Boolean> isKept(SealedObjects repository, EarlierPages pages) {
         BackupLabel parent = pages.parent();
         // A process that gives up an interrupted backup stores a manifest under its label first.
         return Flux.fromIterable(pages.interrupted())

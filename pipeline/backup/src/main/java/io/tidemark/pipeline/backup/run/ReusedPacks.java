@@ -42,7 +42,7 @@ import reactor.core.publisher.Mono;
  * Decides which packs of earlier backups a new backup must not refer to, so that it stores their pages again: those that a
  * repository remembers as damaged, those that fail when they are read back now, and those that are mostly dead. One use.
  */
-public final class ReusedPacks {
+final class ReusedPacks {
     private static final EventKind READ_BACK =
             new EventKind("TM-BAC-020", Severity.DEBUG, "packs of earlier backups were read back");
     private static final EventKind NOT_TRUSTED = new EventKind(
@@ -70,7 +70,7 @@ public final class ReusedPacks {
     private final Map<ObjectName, Damage> damaged = new ConcurrentHashMap<>();
     private volatile List<Pack> dead = List.of();
 
-    public ReusedPacks(SystemIdentifier system, EarlierPages earlier, IndexRoom room, EventLog events) {
+    ReusedPacks(SystemIdentifier system, EarlierPages earlier, IndexRoom room, EventLog events) {
         this.system = system;
         this.earlier = earlier;
         this.room = room;
@@ -78,7 +78,7 @@ public final class ReusedPacks {
     }
 
     /** Reads what the repositories know about the packs. It reads no pack, so it need not wait until an intent protects them. */
-    public Mono<Void> recall(List<SealedObjects> repositories) {
+    Mono<Void> recall(List<SealedObjects> repositories) {
         if (earlier.highestPack() == 0 || repositories.isEmpty()) {
             return Mono.empty();
         }
@@ -92,7 +92,7 @@ public final class ReusedPacks {
      *
      * @param alive subscribed after each pack, to say that the backup still runs
      */
-    public void examine(List<SealedObjects> repositories, Instant now, Mono<Void> alive) {
+    void examine(List<SealedObjects> repositories, Instant now, Mono<Void> alive) {
         if (earlier.highestPack() == 0) {
             return;
         }

@@ -32,15 +32,15 @@ import java.util.function.Consumer;
  *
  * @param keys all keys of pg_tde in the directory; lent
  */
-public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys, Exclusions exclusions) {
+record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys, Exclusions exclusions) {
     /** The kernel takes the times of files from a clock that it sets at least a hundred times a second. */
     private static final Duration LAG_OF_FILE_TIMES = Duration.ofMillis(10);
 
-    public static BackupSource of(DataDirectory directory, SeenKeys keys, Exclusions exclusions) throws IOException {
+    static BackupSource of(DataDirectory directory, SeenKeys keys, Exclusions exclusions) throws IOException {
         return new BackupSource(directory, WalSpan.of(directory.control(), directory.wal(), keys), keys, exclusions);
     }
 
-    public SourceWalk walk(Consumer<String> warnings) throws IOException {
+    SourceWalk walk(Consumer<String> warnings) throws IOException {
         return new SourceWalk(directory, wal, exclusions, warnings);
     }
 
@@ -58,7 +58,7 @@ public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys, 
      * Returns the manifest's header. Nothing happened in a stopped cluster after its last checkpoint, so start and stop both
      * lie in the second of that checkpoint.
      */
-    public Header header(BackupLabel label, Node node) {
+    Header header(BackupLabel label, Node node) {
         PgControl control = directory.control();
         return new Header(
                 label,
@@ -105,7 +105,7 @@ public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys, 
     }
 
     /** Returns what a backup would take. Lists the directory, but reads no files. */
-    public BackupPlan plan(Header header) throws IOException {
+    BackupPlan plan(Header header) throws IOException {
         long files = 0;
         long directories = 0;
         long bytes = 0;

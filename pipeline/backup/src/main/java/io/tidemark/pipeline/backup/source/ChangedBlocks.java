@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The blocks of main forks that WAL has changed between two positions. Filled by one thread, then read by any. */
-public final class ChangedBlocks {
+final class ChangedBlocks {
     /** A summary divides a fork into ranges of this many blocks. */
     static final int RANGE_BLOCKS = 1 << 16;
     /** What an entry of a map takes on the heap, about. */
@@ -67,7 +67,7 @@ public final class ChangedBlocks {
      *
      * @param first its number in the whole fork
      */
-    public BitSet among(RelFileLocator relation, long first, int count) {
+    BitSet among(RelFileLocator relation, long first, int count) {
         BitSet found = new BitSet(count);
         long limit = databases.contains(new Database(relation.tablespace(), relation.database()))
                 ? 0

@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Follows the configuration of a server through all files that it includes. One use. Blocks. */
-public final class ConfigurationSearch {
+final class ConfigurationSearch {
     private static final List<String> OF_DEBIAN = List.of("start.conf", "pg_ctl.conf", "environment");
     private static final Pattern CONFIG_FILE = Pattern.compile("config_file=([^\"\\n]+)\"");
     private static final int MOST_FILES = 1000;
@@ -37,13 +37,13 @@ public final class ConfigurationSearch {
     private long bytes;
 
     /** @param dataDirectory as the server names it */
-    public ConfigurationSearch(HostFiles source, Path dataDirectory) {
+    ConfigurationSearch(HostFiles source, Path dataDirectory) {
         this.source = source;
         this.dataDirectory = dataDirectory.normalize();
     }
 
     /** Finds the configuration with which a stopped server ran last. PostgreSQL keeps the options of its last start in a file. */
-    public static FoundConfiguration ofStopped(Path dataDirectory, List<Path> listed) throws IOException {
+    static FoundConfiguration ofStopped(Path dataDirectory, List<Path> listed) throws IOException {
         Path options = dataDirectory.resolve("postmaster.opts");
         Matcher named = CONFIG_FILE.matcher(
                 Files.isReadable(options) ? Files.readString(options, StandardCharsets.ISO_8859_1) : "");
@@ -57,7 +57,7 @@ public final class ConfigurationSearch {
      * @param settings the server's, as far as they are known
      * @param listed further files and directories
      */
-    public FoundConfiguration find(Map<String, String> settings, List<Path> listed) {
+    FoundConfiguration find(Map<String, String> settings, List<Path> listed) {
         Path first = dataDirectory
                 .resolve(settings.getOrDefault("config_file", StoredConfiguration.SETTINGS))
                 .normalize();

@@ -35,7 +35,7 @@ import reactor.core.scheduler.Scheduler;
  * @param tde reads pg_tde's key files over the SQL connection
  * @param another opens a further SQL connection
  */
-public record ConnectedSession(
+record ConnectedSession(
         PostgresConnection replication,
         PostgresConnection sql,
         OnlineServer server,
@@ -61,7 +61,7 @@ public record ConnectedSession(
      *
      * @param files reads pg_tde's key files
      */
-    public static Mono<ServerSession> open(PostgresClient client, ConnectionSettings settings, Scheduler files) {
+    static Mono<ServerSession> open(PostgresClient client, ConnectionSettings settings, Scheduler files) {
         return client.connect(settings, SessionMode.SQL)
                 .flatMap(sql -> client.connect(settings, SessionMode.REPLICATION)
                         .flatMap(replication -> replication

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param wal path of the directory with WAL segments, without links; in {@code root} unless {@code pg_wal} is a link
  * @param tablespaces sorted by oid
  */
-public record DataDirectory(
+record DataDirectory(
         Path root,
         FileStat stat,
         int postgres,
@@ -46,7 +46,7 @@ public record DataDirectory(
      * @throws UsageError if this is not a data directory
      * @throws RefusedForSafety if a server runs on it, or if its links would make a backup miss a file or take it twice
      */
-    public static DataDirectory inspect(Path directory) throws IOException {
+    static DataDirectory inspect(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new UsageError(directory + " is not a directory");
         }
@@ -100,12 +100,12 @@ public record DataDirectory(
         return PgControl.read(root);
     }
 
-    public ClusterFacts facts() {
+    ClusterFacts facts() {
         return facts(postgres, control);
     }
 
     /** @param postgres major version, which is not in the control file */
-    public static ClusterFacts facts(int postgres, PgControl control) {
+    static ClusterFacts facts(int postgres, PgControl control) {
         return new ClusterFacts(
                 new SystemIdentifier(control.systemIdentifier()),
                 postgres,

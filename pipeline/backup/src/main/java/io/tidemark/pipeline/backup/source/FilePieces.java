@@ -60,7 +60,7 @@ import reactor.core.publisher.Sinks;
  * server itself sends only the content of the copy's {@code backup_label}; its manifest is written here, as the server would
  * write it.
  */
-public final class FilePieces implements ServerPieces {
+final class FilePieces implements ServerPieces {
     /**
      * How often the session that holds the backup is checked. This also keeps firewalls from closing it. If it is lost,
      * everything read so far is useless.
@@ -87,7 +87,7 @@ public final class FilePieces implements ServerPieces {
     private boolean inPart;
 
     /** @param root the server's data directory */
-    public FilePieces(
+    FilePieces(
             BackupParts parts,
             BackupRun run,
             ServerSession session,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the content of the few files that our manifest's header needs: {@code backup_label} and {@code tablespace_map}, which
  * are in the header instead of among the entries, and the control file. For one thread at a time.
  */
-public final class HeaderFiles {
+final class HeaderFiles {
     static final FilePath CONTROL = FilePath.of(PgControl.PATH);
     static final FilePath TABLESPACES = FilePath.of("pg_tblspc");
     static final FilePath BACKUP_LABEL = FilePath.of("backup_label");
@@ -66,7 +66,7 @@ public final class HeaderFiles {
      * Returns the oids of the tablespaces in a {@code tablespace_map}. Each line begins with an oid; a backslash precedes line
      * breaks in paths. Source: PostgreSQL 17, do_pg_backup_start (src/backend/access/transam/xlog.c).
      */
-    public static TreeSet<Long> tablespaces(String map) {
+    static TreeSet<Long> tablespaces(String map) {
         TreeSet<Long> oids = new TreeSet<>();
         int start = 0;
         for (int at = 0; at < map.length(); at++) {

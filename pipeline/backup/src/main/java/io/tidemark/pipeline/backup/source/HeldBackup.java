@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>Source: PostgreSQL 17, Making a Base Backup Using the Low Level API.
  */
-public interface HeldBackup {
+interface HeldBackup {
     /** Returns where replay begins. */
     Lsn start();
 

@@ -20,14 +20,14 @@ import reactor.core.scheduler.Scheduler;
  * Stores history files of timelines in the repositories of a backup, which cannot be restored without them. PostgreSQL offers
  * each history file for archiving only once, at the promotion, and the archiver may have missed it or may not have existed yet.
  */
-public final class HistoryFiles {
+final class HistoryFiles {
     private final SystemIdentifier system;
     private final Node node;
     private final BackupSettings settings;
     private final Clock clock;
     private final Compress compress;
 
-    public HistoryFiles(SystemIdentifier system, Node node, BackupSettings settings, Clock clock, Scheduler cpu) {
+    HistoryFiles(SystemIdentifier system, Node node, BackupSettings settings, Clock clock, Scheduler cpu) {
         this.system = system;
         this.node = node;
         this.settings = settings;
@@ -41,7 +41,7 @@ public final class HistoryFiles {
      * @param where the server or directory that has the file, for messages
      * @return fails with {@link IntegrityFailed} if the file is not valid, or if a repository has another one
      */
-    public Mono<Void> put(TargetSet targets, TimelineId timeline, ByteBuffer content, String where) {
+    Mono<Void> put(TargetSet targets, TimelineId timeline, ByteBuffer content, String where) {
         return Mono.defer(() -> {
             SealedBody body = StoredHistory.body(timeline, content, node, clock, settings.tool(), compress);
             return targets.put(ObjectNames.history(system, timeline), body, receipt -> requireSame(receipt, where));

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Reads small files on a server's host. Blocks. */
-public interface HostFiles {
+interface HostFiles {
     /** For a host that this process cannot read on. */
     HostFiles NONE = path -> {
         throw new IOException(

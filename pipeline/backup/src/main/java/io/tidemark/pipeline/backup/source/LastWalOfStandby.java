@@ -42,7 +42,7 @@ import reactor.core.publisher.Mono;
  * <p>The backup then ends where the standby has replayed to, so that it has every commit that was visible there. The rest of the file is
  * zeros, because the standby may have received WAL that the next primary never gets. For one use.
  */
-public final class LastWalOfStandby {
+final class LastWalOfStandby {
 
     private static final int PART_BYTES = 256 << 10;
     private static final int WITHOUT_EXECUTE = 0b110_110_110;
@@ -56,7 +56,7 @@ public final class LastWalOfStandby {
     private volatile @Nullable Lsn lastRecord;
 
     /** @param dataDirectory null if it is not on this host */
-    public LastWalOfStandby(BackupParts parts, ServerSession session, SeenKeys keys, @Nullable Path dataDirectory) {
+    LastWalOfStandby(BackupParts parts, ServerSession session, SeenKeys keys, @Nullable Path dataDirectory) {
         this.parts = parts;
         this.session = session;
         this.server = session.server();
@@ -69,14 +69,14 @@ public final class LastWalOfStandby {
     }
 
     /** Returns the header with the segment that was added, if there is one. */
-    public Header into(Header header) {
+    Header into(Header header) {
         Lsn known = end;
         Lsn record = lastRecord;
         return known == null || record == null ? header : header.withOwnWalUntil(record, known);
     }
 
     /** Returns the chunks of the segment, if it is needed. Call it after the server has ended the backup. */
-    public Flux<Piece> pieces(OnlineReading reading, BackupRun run) {
+    Flux<Piece> pieces(OnlineReading reading, BackupRun run) {
         // Pages that may be torn are judged by the archived WAL. A server that has them is busy, so that WAL comes
         // soon.
         if (server.origin() != BackupOrigin.STANDBY || !reading.torn().isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Decides what no backup contains, because a server creates it again or would be misled by it. Source: PostgreSQL 17,
  * src/backend/backup/basebackup.c, {@code excludeFiles} and {@code excludeDirContents}.
  */
-public final class LeftOut {
+final class LeftOut {
     private static final String TEMPORARY_PREFIX = "pgsql_tmp";
     private static final Pattern TEMPORARY_RELATION =
             Pattern.compile("t[0-9]+_[0-9]+(?:_(?:fsm|vm|init))?(?:\\.[0-9]+)?");
@@ -62,7 +62,7 @@ public final class LeftOut {
     }
 
     /** Whether the entry is left out, with everything below it. */
-    public static boolean entry(FilePath path) {
+    static boolean entry(FilePath path) {
         String name = path.name();
         return name.startsWith(TEMPORARY_PREFIX)
                 || name.startsWith(RELATION_CACHE)
@@ -83,12 +83,12 @@ public final class LeftOut {
     }
 
     /** Whether the directory is kept, but its content is left out. */
-    public static boolean content(FilePath path) {
+    static boolean content(FilePath path) {
         return CONTENTS.contains(path.toString());
     }
 
     /** Whether PostgreSQL keeps its own files here. A link in such a place would hide data from the backup. */
-    public static boolean isPostgresOwn(FilePath path) {
+    static boolean isPostgresOwn(FilePath path) {
         String text = path.toString();
         int slash = text.indexOf('/');
         return POSTGRES_DIRECTORIES.contains(slash < 0 ? text : text.substring(0, slash)) || text.equals("PG_VERSION");

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * appends after a file was opened are not read, bytes that it cuts off are read as zeros, and half of a page may be old. Replay
  * of the backup's WAL repairs all of this, as for the server's own base backups. Blocks on files.
  */
-public final class LiveReading implements AutoCloseable {
+final class LiveReading implements AutoCloseable {
     /** As in PostgreSQL's own programs. Source: PostgreSQL 17, get_controlfile (src/common/controldata_utils.c). */
     private static final int CONTROL_TRIES = 10;
 
@@ -78,7 +78,7 @@ public final class LiveReading implements AutoCloseable {
 
     /** Knows the files and chunks that have not changed since an earlier backup. */
     @FunctionalInterface
-    public interface Earlier {
+    interface Earlier {
         /** Returns what the earlier backup has; null if the file must be read. */
         EarlierPages.@Nullable Untouched untouched(SourceFile file);
 
@@ -92,7 +92,7 @@ public final class LiveReading implements AutoCloseable {
      * @param walk given
      * @param slots free memory for chunks
      */
-    public LiveReading(
+    LiveReading(
             LiveWalk walk,
             ClusterShape shape,
             TornPages torn,
@@ -106,7 +106,7 @@ public final class LiveReading implements AutoCloseable {
     }
 
     /** Something to read. Any thread may read it, once. */
-    public sealed interface Part {
+    sealed interface Part {
         /** An entry without content, an unchanged file, or unchanged chunks: there is nothing to read. */
         record Known(Piece piece) implements Part {}
 
@@ -121,7 +121,7 @@ public final class LiveReading implements AutoCloseable {
     }
 
     /** Returns the next part; a file's parts follow each other. Empty at the end. For one thread at a time. */
-    public synchronized Optional<Part> next() throws IOException {
+    synchronized Optional<Part> next() throws IOException {
         if (closed) {
             return Optional.empty();
         }
@@ -236,7 +236,7 @@ public final class LiveReading implements AutoCloseable {
     }
 
     /** Reads a part. May be called by any thread. */
-    public Piece read(Part part) throws IOException {
+    Piece read(Part part) throws IOException {
         if (part instanceof Part.Known known) {
             return known.piece();
         }

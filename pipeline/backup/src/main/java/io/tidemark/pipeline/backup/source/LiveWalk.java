@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: PostgreSQL 17, {@code sendDir} (src/backend/backup/basebackup.c).
  */
-public final class LiveWalk implements AutoCloseable {
+final class LiveWalk implements AutoCloseable {
     private static final FilePath WAL = FilePath.of("pg_wal");
 
     private final Exclusions exclusions;
@@ -47,8 +47,7 @@ public final class LiveWalk implements AutoCloseable {
      * @param version name of this server's directory in a tablespace, for example {@code PG_17_202406281}
      * @param warnings receives entries that are not backed up, although somebody may need them
      */
-    public LiveWalk(
-            Path root, List<Tablespace> tablespaces, String version, Exclusions exclusions, Consumer<String> warnings)
+    LiveWalk(Path root, List<Tablespace> tablespaces, String version, Exclusions exclusions, Consumer<String> warnings)
             throws IOException {
         this.exclusions = exclusions;
         this.warnings = warnings;

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The files that a running server needs besides its data. The methods block. */
-public final class OnlineConfiguration {
+final class OnlineConfiguration {
     private OnlineConfiguration() {}
 
     /**
@@ -22,7 +22,7 @@ public final class OnlineConfiguration {
      * @param here the data directory on this machine; null if only the server can read it
      * @param listed further files and directories that the user wants in the backup
      */
-    public static FoundConfiguration of(ServerSession session, @Nullable Path here, List<Path> listed) {
+    static FoundConfiguration of(ServerSession session, @Nullable Path here, List<Path> listed) {
         OnlineServer server = session.server();
         Path directory = server.dataDirectory().orElse(null);
         try {
@@ -41,7 +41,7 @@ public final class OnlineConfiguration {
     }
 
     /** Fails if {@code backup.exclude} names one of these files. {@link OnlineReading} checks the tablespaces, when the server names them. */
-    public static void requireKept(BackupSettings settings, OnlineKeys keys, FoundConfiguration configuration) {
+    static void requireKept(BackupSettings settings, OnlineKeys keys, FoundConfiguration configuration) {
         if (settings.excluded().paths().isEmpty()) {
             return;
         }

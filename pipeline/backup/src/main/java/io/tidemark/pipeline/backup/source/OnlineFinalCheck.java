@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Compares a backup with what its server said: the server's manifest must name exactly the files that arrived, with the same
  * checksums. Also decides about pages that may be torn, because the WAL is complete now.
  */
-public final class OnlineFinalCheck implements FinalCheck {
+final class OnlineFinalCheck implements FinalCheck {
     /** Source: PostgreSQL 17, build_backup_content (xlogbackup.c). */
     private static final Pattern START = Pattern.compile("(?m)^START WAL LOCATION: ([0-9A-F]+/[0-9A-F]+) \\(file ");
 
@@ -47,7 +47,7 @@ public final class OnlineFinalCheck implements FinalCheck {
     private final boolean hasConfiguration;
     private EntrySort.@Nullable Merge said;
 
-    public OnlineFinalCheck(
+    OnlineFinalCheck(
             Header header, OnlineReading reading, ServerManifest manifest, SeenKeys keys, boolean hasConfiguration) {
         this.hasConfiguration = hasConfiguration;
         this.header = header;
@@ -63,7 +63,7 @@ public final class OnlineFinalCheck implements FinalCheck {
      * @param stopTime by the server's clock, after it ended
      * @throws IntegrityFailed if two of them disagree
      */
-    public static Header header(
+    static Header header(
             OnlineKeys keys, BackupLabel label, Node node, OnlineReading reading, Instant startTime, Instant stopTime) {
         OnlineServer server = keys.server();
         PgControl control = reading.headerFiles().control();

@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
  * repositories each time, because relations are dropped and get new keys meanwhile. A file without a key is no fault if it is
  * gone when the backup ends: replay removes it from a copy too.
  */
-public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable {
+final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable {
     private static final int MOST_NAMED = 5;
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
@@ -54,7 +54,7 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
     private int asked;
 
     /** @param dataDirectory the server's data directory; null if the key files have to be read over the connection */
-    public OnlineKeys(BackupParts parts, ServerSession session, Node node, @Nullable Path dataDirectory) {
+    OnlineKeys(BackupParts parts, ServerSession session, Node node, @Nullable Path dataDirectory) {
         this.parts = parts;
         this.server = session.server();
         this.node = node;
@@ -63,11 +63,11 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
         this.seen = parts.keys(source, dataDirectory, node);
     }
 
-    public OnlineServer server() {
+    OnlineServer server() {
         return server;
     }
 
-    public SeenKeys seen() {
+    SeenKeys seen() {
         return seen;
     }
 
@@ -76,7 +76,7 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
      * show it. A server that has not loaded pg_tde is not asked by SQL: most roles may not read its files, and each attempt
      * would write an error into the server's log.
      */
-    public Mono<Void> look() {
+    Mono<Void> look() {
         if (isSpared()) {
             return Mono.empty();
         }
@@ -121,7 +121,7 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
      *
      * @param set the repositories that get these keys and all later ones
      */
-    public Mono<Void> storeIn(TargetSet set) {
+    Mono<Void> storeIn(TargetSet set) {
         targets = set;
         return Mono.defer(this::captured);
     }
@@ -168,7 +168,7 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
     }
 
     /** Emits the maps that had no key, and whose relations were dropped or rewritten since. Any other such map is damaged. */
-    public Flux<FilePath> goneMaps() {
+    Flux<FilePath> goneMaps() {
         return Flux.defer(() -> Flux.fromIterable(List.copyOf(keylessMaps)))
                 .transform(inTurn(
                         file -> source.hasContent(file).filter(still -> !still).map(gone -> file)));
@@ -183,7 +183,7 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
      * Reads the keys for the last time, then looks for the files that had no key. Fails if one is still there, because no copy
      * could read it.
      */
-    public Mono<Void> after() {
+    Mono<Void> after() {
         return lastLook()
                 .then(Mono.defer(this::captured))
                 .then(Mono.fromRunnable(this::tellStillClosed))
@@ -239,11 +239,11 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
      * Asks the server to verify checksums unless it has encrypted files. It would check their encrypted pages, and now and then
      * fail a backup for no reason.
      */
-    public ServerVerification verification() {
+    ServerVerification verification() {
         return seen.isEmpty() ? server.verification() : ServerVerification.OFF;
     }
 
-    public TdeSummary summary() {
+    TdeSummary summary() {
         return TdeSummary.of(seen);
     }
 

@@ -40,7 +40,7 @@ import reactor.core.publisher.Flux;
  * Turns the messages of a base backup into pieces. Cuts the archives into chunks, keeps the server's manifest and returns it at
  * the end as a file of the backup, and remembers what the header of our own manifest needs. For one thread at a time.
  */
-public final class OnlineReading implements AutoCloseable {
+final class OnlineReading implements AutoCloseable {
     private final OnlineServer server;
     private final ConcurrentLinkedQueue<ChunkSlot> slots;
     private final Clock clock;
@@ -63,8 +63,7 @@ public final class OnlineReading implements AutoCloseable {
 
     private volatile boolean closed;
 
-    public OnlineReading(
-            OnlineServer server, ConcurrentLinkedQueue<ChunkSlot> slots, Clock clock, ServerManifest manifest) {
+    OnlineReading(OnlineServer server, ConcurrentLinkedQueue<ChunkSlot> slots, Clock clock, ServerManifest manifest) {
         this.server = server;
         this.slots = slots;
         this.clock = clock;
@@ -131,14 +130,14 @@ public final class OnlineReading implements AutoCloseable {
         return ended != null;
     }
 
-    public BaseBackupMessage.Begun begun() {
+    BaseBackupMessage.Begun begun() {
         if (begun == null) {
             throw new IntegrityFailed("the server sent no start of the backup");
         }
         return begun;
     }
 
-    public BaseBackupMessage.Ended ended() {
+    BaseBackupMessage.Ended ended() {
         if (ended == null) {
             throw new IntegrityFailed("the server sent no end of the backup");
         }
@@ -150,7 +149,7 @@ public final class OnlineReading implements AutoCloseable {
      *
      * @throws PostgresFailed if the server changed its timeline during the backup
      */
-    public WalArrival.Span wal() {
+    WalArrival.Span wal() {
         TimelineId timeline = begun().timeline();
         if (!timeline.equals(ended().timeline())) {
             throw new PostgresFailed(
@@ -165,7 +164,7 @@ public final class OnlineReading implements AutoCloseable {
                 endsBefore ? last.previous(server.segmentSize()) : last);
     }
 
-    public TornPages torn() {
+    TornPages torn() {
         if (torn == null) {
             throw new IllegalStateException("pages before the start of the backup");
         }
@@ -182,7 +181,7 @@ public final class OnlineReading implements AutoCloseable {
     }
 
     /** Returns the server's warnings. */
-    public List<String> notices() {
+    List<String> notices() {
         return List.copyOf(notices);
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * neighbours there are neighbours in a pack too, and a restore reads many with one request. A very large directory is listed several times,
  * each time for the next names, so that memory has a limit. Blocks on files; for one thread at a time.
  */
-public final class OpenDirectory {
+final class OpenDirectory {
     /** A name takes about 60 bytes. */
     private static final int NAMES_AT_ONCE = 1 << 16;
 
@@ -43,7 +43,7 @@ public final class OpenDirectory {
     }
 
     /** @param path the directory's path in the backup; null for the data directory itself */
-    public static OpenDirectory open(@Nullable FilePath path, Path directory) throws IOException {
+    static OpenDirectory open(@Nullable FilePath path, Path directory) throws IOException {
         // A large heap saves listings: it lends a 64th of itself.
         return open(path, directory, (int)
                 Math.max(NAMES_AT_ONCE, Math.min(1 << 20, Runtime.getRuntime().maxMemory() / 64 / 120)));
@@ -56,7 +56,7 @@ public final class OpenDirectory {
     }
 
     /** Returns a directory that seems to have this entry only. */
-    public static OpenDirectory ofOne(FilePath path, Path entry) {
+    static OpenDirectory ofOne(FilePath path, Path entry) {
         Path absolute = entry.toAbsolutePath();
         OpenDirectory one = new OpenDirectory(path, absolute, 1);
         // Resolving an absolute path returns that path.
@@ -65,14 +65,14 @@ public final class OpenDirectory {
     }
 
     /** Returns the path that an entry has in the backup. */
-    public FilePath pathOf(Path entry) {
+    FilePath pathOf(Path entry) {
         FilePath name = FilePath.nameOf(entry);
         return path == null ? name : path.child(name);
     }
 
     /** Returns the next entry; null at the end. */
     @Nullable
-    public Path next() throws IOException {
+    Path next() throws IOException {
         if (!names.hasNext() && goesOnAfter != null) {
             try {
                 list(goesOnAfter);
@@ -87,7 +87,7 @@ public final class OpenDirectory {
      * Returns whether a file in this directory is content of an unlogged relation. PostgreSQL creates that again from the
      * initialisation fork at the end of recovery. So it does no harm if a fork that was created after the listing is missed.
      */
-    public boolean isUnloggedContent(RelationSegment relation) {
+    boolean isUnloggedContent(RelationSegment relation) {
         if (initForks.length == 0 || relation.locator().database() == 0 || relation.fork() == ForkNumber.INIT) {
             return false;
         }

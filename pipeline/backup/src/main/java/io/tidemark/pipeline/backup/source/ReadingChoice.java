@@ -16,7 +16,7 @@ import reactor.core.scheduler.Scheduler;
  * uses several processors and takes the work off the server. It needs the server's host, the owner of the files, and a role
  * that may call pg_backup_start.
  */
-public final class ReadingChoice {
+final class ReadingChoice {
     private static final String GRANT = "grant execute on function pg_catalog.pg_backup_start(text, boolean),"
             + " pg_catalog.pg_backup_stop(boolean) to the role that Tidemark connects as";
 
@@ -27,7 +27,7 @@ public final class ReadingChoice {
      * @param files the scheduler for looking at it
      * @return the choice and its reason; fails with {@code UsageError} if the caller insists on files and they cannot be read
      */
-    public static Mono<Reading> of(
+    static Mono<Reading> of(
             ServerSession session,
             @Nullable Path directory,
             BackupDefaults.Reading asked,

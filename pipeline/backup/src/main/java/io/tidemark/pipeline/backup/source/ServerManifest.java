@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: PostgreSQL 17, Backup Manifest Format; src/backend/backup/backup_manifest.c.
  */
-public final class ServerManifest implements AutoCloseable {
-    public static final FilePath PATH = FilePath.of("backup_manifest");
+final class ServerManifest implements AutoCloseable {
+    static final FilePath PATH = FilePath.of("backup_manifest");
 
     private static final int PERMISSIONS = 0600;
     private static final int BUFFER_BYTES = 1 << 16;
@@ -65,7 +65,7 @@ public final class ServerManifest implements AutoCloseable {
     private @Nullable InputStream reading;
     private @Nullable FileCut cut;
 
-    public ServerManifest(BackupSettings settings, RandomGenerator random) {
+    ServerManifest(BackupSettings settings, RandomGenerator random) {
         this.spill = new Spill(settings.spillDirectory(), random);
         this.entries = new EntrySort(spill, settings.sortBytes());
         this.exclusions = settings.excluded();

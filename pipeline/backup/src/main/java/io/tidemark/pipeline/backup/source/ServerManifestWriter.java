@@ -21,7 +21,7 @@ import java.util.HexFormat;
  *
  * <p>Source: PostgreSQL 17, Backup Manifest Format; src/backend/backup/backup_manifest.c.
  */
-public final class ServerManifestWriter {
+final class ServerManifestWriter {
     private static final int FLUSH_BYTES = 1 << 16;
     /** PostgreSQL 17 introduced version 2 of the manifest, which contains the system identifier. */
     private static final int SECOND_VERSION = 17;

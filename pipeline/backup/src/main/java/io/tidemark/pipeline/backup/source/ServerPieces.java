@@ -4,10 +4,10 @@ import io.tidemark.pipeline.backup.run.Piece;
 import reactor.core.publisher.Flux;
 
 /** Gives the data of a running server in pieces. Meanwhile {@link OnlineReading} learns what the manifest's header needs. */
-public interface ServerPieces {
+interface ServerPieces {
     /** Returns all pieces, each file's chunks in a row and {@code pg_control} after the relations. For one subscriber. */
-    public Flux<Piece> pieces();
+    Flux<Piece> pieces();
 
     /** Called after the backup is stored. Fails if the server found damaged pages and Tidemark found none. */
-    public default void requireFoundHereToo() {}
+    default void requireFoundHereToo() {}
 }

@@ -13,9 +13,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The connections of an online backup to its server. The caller that opened the session closes it. */
-public interface ServerSession {
+interface ServerSession {
     /** Returns what the server said of itself when the session began. */
-    public OnlineServer server();
+    OnlineServer server();
 
     /** Returns the approximate size of all databases that the role may connect to. The server looks at every file for this. */
     Mono<Long> databaseBytes();
@@ -40,7 +40,7 @@ public interface ServerSession {
     Mono<TimelineHistoryFile> history(TimelineId timeline);
 
     /** Returns the time by the server's clock, because times of commits come from that clock. */
-    public Mono<Instant> now();
+    Mono<Instant> now();
 
     /** Returns access to pg_tde's key files over this session. */
     TdeSource tde();

@@ -28,7 +28,7 @@ import reactor.core.scheduler.Scheduler;
  * Compares a server's timeline with those in the repositories. Stores the timeline's history file, because the archiver may
  * have missed the promotion. Refuses to back up an old primary that kept running after another server was promoted.
  */
-public final class ServerTimeline {
+final class ServerTimeline {
     /** Limits the search. No cluster has had so many promotions. */
     private static final int MAX_LATER = 1000;
 
@@ -38,7 +38,7 @@ public final class ServerTimeline {
     private final Clock clock;
     private final Scheduler cpu;
 
-    public ServerTimeline(ServerSession session, Node node, BackupSettings settings, Clock clock, Scheduler cpu) {
+    ServerTimeline(ServerSession session, Node node, BackupSettings settings, Clock clock, Scheduler cpu) {
         this.session = session;
         this.node = node;
         this.settings = settings;
@@ -52,7 +52,7 @@ public final class ServerTimeline {
      *
      * @param said the timeline that a person named; null if none was named
      */
-    public Mono<Void> requireCurrent(TargetSet targets, @Nullable TimelineId said) {
+    Mono<Void> requireCurrent(TargetSet targets, @Nullable TimelineId said) {
         OnlineServer server = session.server();
         if (said != null) {
             return said.equals(server.timeline())
@@ -81,7 +81,7 @@ public final class ServerTimeline {
     }
 
     /** Stores the history file of the server's timeline in every repository. Timeline 1 has none. */
-    public Mono<Void> putHistory(TargetSet targets) {
+    Mono<Void> putHistory(TargetSet targets) {
         OnlineServer server = session.server();
         TimelineId timeline = server.timeline();
         if (timeline.equals(TimelineId.FIRST)) {

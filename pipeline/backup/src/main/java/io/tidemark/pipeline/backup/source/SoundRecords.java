@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
  *
  * @param span the archived segments of that WAL
  */
-public record SoundRecords(Header backup, WalArrival.Span span) {
+record SoundRecords(Header backup, WalArrival.Span span) {
     private static final int AT_ONCE = 16;
 
     /**
@@ -33,7 +33,7 @@ public record SoundRecords(Header backup, WalArrival.Span span) {
      *
      * @param listed objects whose length need not be asked for
      */
-    public Mono<Void> requireIn(BackupTarget target, List<StoredObject> listed) {
+    Mono<Void> requireIn(BackupTarget target, List<StoredObject> listed) {
         WalSegmentSize size = backup.cluster().segmentSize();
         SystemIdentifier system = backup.cluster().systemIdentifier();
         LogSpan all = new LogSpan(span.first(), span.last());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the files of a stopped directory chunk by chunk: up to 1 MiB of whole pages, then the bytes after the last whole page.
  * One file is open at a time; its size and times are compared before and after. Blocks on files; for one thread at a time.
  */
-public final class SourceReading implements AutoCloseable {
+final class SourceReading implements AutoCloseable {
     private final DataDirectory source;
     private final SourceWalk walk;
     private final ConcurrentLinkedQueue<ChunkSlot> slots;
@@ -31,7 +31,7 @@ public final class SourceReading implements AutoCloseable {
     private @Nullable OpenFile open;
 
     /** @param slots free memory for chunks */
-    public SourceReading(DataDirectory source, SourceWalk walk, ConcurrentLinkedQueue<ChunkSlot> slots) {
+    SourceReading(DataDirectory source, SourceWalk walk, ConcurrentLinkedQueue<ChunkSlot> slots) {
         this.source = source;
         this.walk = walk;
         this.slots = slots;
@@ -43,7 +43,7 @@ public final class SourceReading implements AutoCloseable {
      *
      * @throws RefusedForSafety if a file changed while it was read
      */
-    public Optional<Piece> next() throws IOException {
+    Optional<Piece> next() throws IOException {
         OpenFile current = open;
         if (current != null) {
             return Optional.of(chunk(current));

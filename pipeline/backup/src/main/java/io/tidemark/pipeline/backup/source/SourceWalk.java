@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * Lists the entries of a stopped data directory that belong to a backup. A directory comes before its content; otherwise the
  * order is that of the names. {@link LeftOut} says what is left out.
  */
-public final class SourceWalk implements AutoCloseable {
+final class SourceWalk implements AutoCloseable {
     private static final FilePath WAL = FilePath.of("pg_wal");
     private static final FilePath TABLESPACES = FilePath.of("pg_tblspc");
 
@@ -46,7 +46,7 @@ public final class SourceWalk implements AutoCloseable {
      *
      * @param onDisk its path on this machine
      */
-    public record Found(SourceEntry entry, Path onDisk) {}
+    record Found(SourceEntry entry, Path onDisk) {}
 
     /**
      * Returns the next entry; empty at the end.

@@ -20,8 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Compares a backup with its stopped directory: no entry was changed, no server ran, and all planned files are there. */
-public record StoppedFinalCheck(BackupSource source, BackupPlan plan, FoundConfiguration configuration)
-        implements FinalCheck {
+record StoppedFinalCheck(BackupSource source, BackupPlan plan, FoundConfiguration configuration) implements FinalCheck {
     @Override
     public Header header() {
         return plan.header();

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 
 /** The data of a running server as it sends them with {@code BASE_BACKUP}. */
-public final class StreamedPieces implements ServerPieces {
+final class StreamedPieces implements ServerPieces {
     /** SQLSTATE data_corrupted: the server found wrong page checksums itself. */
     private static final String CHECKSUMS_FAILED = "XX001";
 
@@ -31,7 +31,7 @@ public final class StreamedPieces implements ServerPieces {
     private volatile boolean checksumsFailed;
 
     /** @param command called when the pieces are asked for */
-    public StreamedPieces(
+    StreamedPieces(
             BackupParts parts,
             BackupLabel label,
             ServerSession session,

@@ -39,7 +39,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>{@link #begin} is called once, before the first file. Then any thread may ask.
  */
-public final class SummarizedReading {
+final class SummarizedReading {
     private static final int FIRST_VERSION = 17;
     /** The fields in the metadata of a manifest by which the next backup recognizes the server's history. */
     private static final String STARTED = "serverStarted";
@@ -59,8 +59,7 @@ public final class SummarizedReading {
     private volatile @Nullable ChangedBlocks changed;
     private volatile String whyNot = "the server sends all data over the connection";
 
-    public SummarizedReading(
-            BackupParts parts, BackupRun run, OnlineServer server, Node node, BackupDefaults.Changes asked) {
+    SummarizedReading(BackupParts parts, BackupRun run, OnlineServer server, Node node, BackupDefaults.Changes asked) {
         this.parts = parts;
         this.run = run;
         this.server = server;
@@ -220,7 +219,7 @@ public final class SummarizedReading {
     }
 
     /** Returns how the backup has read, with what became of the summaries if they were asked for. Called after the last file. */
-    public BackupResult.Reading report(BackupResult.Reading way) {
+    BackupResult.Reading report(BackupResult.Reading way) {
         if (asked == BackupDefaults.Changes.COMPARE) {
             return way;
         }

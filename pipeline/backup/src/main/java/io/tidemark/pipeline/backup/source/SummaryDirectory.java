@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The WAL summaries that a server has of its present timeline. Blocks on files. */
-public final class SummaryDirectory {
+final class SummaryDirectory {
     private final Path directory;
     private final TimelineId timeline;
 
-    public SummaryDirectory(Path dataDirectory, TimelineId timeline) {
+    SummaryDirectory(Path dataDirectory, TimelineId timeline) {
         this.directory = dataDirectory.resolve("pg_wal/summaries");
         this.timeline = timeline;
     }
@@ -26,7 +26,7 @@ public final class SummaryDirectory {
      * Returns a text that identifies the very file which summarizes the WAL just before a position; empty if there is none yet. A server that
      * was set back writes summaries of the same names for other WAL, but these are other files.
      */
-    public Optional<String> identityBefore(Lsn position) throws IOException {
+    Optional<String> identityBefore(Lsn position) throws IOException {
         for (SummaryFile file : list()) {
             if (file.start().isBefore(position) && !file.end().isBefore(position)) {
                 FileStat stat = FileStat.of(file.path());
@@ -41,7 +41,7 @@ public final class SummaryDirectory {
      *
      * @param mostBytes how much of the heap the result may take
      */
-    public ChangedBlocks between(Lsn from, Lsn to, long mostBytes) throws IOException, UnusableSummaries {
+    ChangedBlocks between(Lsn from, Lsn to, long mostBytes) throws IOException, UnusableSummaries {
         ChangedBlocks changed = new ChangedBlocks(mostBytes);
         Lsn reached = from;
         for (SummaryFile file : list()) {

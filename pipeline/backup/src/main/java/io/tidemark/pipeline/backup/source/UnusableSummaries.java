@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.backup.source;
 
 /** The WAL summaries do not say for certain what has changed. The message gives the reason, for the backup's report. */
-public final class UnusableSummaries extends Exception {
+final class UnusableSummaries extends Exception {
     private static final long serialVersionUID = 1L;
 
-    public UnusableSummaries(String why) {
+    UnusableSummaries(String why) {
         super(why);
     }
 }

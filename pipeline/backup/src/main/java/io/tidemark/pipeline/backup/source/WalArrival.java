@@ -34,7 +34,7 @@ import reactor.core.scheduler.Scheduler;
  * Waits until the WAL of a backup is in the repositories. The server archives it with its archive_command; only what really
  * arrived counts. Gives up if nothing more arrives for some time, and reports what the server says about its archiver.
  */
-public final class WalArrival {
+final class WalArrival {
     /** The last segment usually arrives within a moment. So the pauses between two looks begin short, and grow by this much. */
     private static final long PAUSE_STEP_MILLIS = 50;
 
@@ -55,8 +55,8 @@ public final class WalArrival {
      * @param first the first segment
      * @param last the last segment
      */
-    public record Span(WalSegmentName first, WalSegmentName last) {
-        public Span {
+    record Span(WalSegmentName first, WalSegmentName last) {
+        Span {
             if (!first.timeline().equals(last.timeline()) || first.compareTo(last) > 0) {
                 throw new IllegalArgumentException("not a span of WAL: " + first + " to " + last);
             }
@@ -65,7 +65,7 @@ public final class WalArrival {
 
     /** Knows why WAL does not arrive. */
     @FunctionalInterface
-    public interface Reason {
+    interface Reason {
         /** Returns the reason in a few words. May fail or be empty. */
         Mono<String> words();
     }
@@ -74,7 +74,7 @@ public final class WalArrival {
      * @param patience how long to wait while nothing arrives
      * @param timer measures the time between two looks
      */
-    public WalArrival(
+    WalArrival(
             SystemIdentifier system,
             WalSegmentSize size,
             Duration patience,
@@ -97,7 +97,7 @@ public final class WalArrival {
      * @return the optional repositories that did not get them in time. Fails with {@code DeadlinePassed} if a required
      *     repository does not get them, or with its error
      */
-    public Mono<List<BackupTarget>> await(List<BackupTarget> targets, Span span, Reason reason, Mono<Void> meanwhile) {
+    Mono<List<BackupTarget>> await(List<BackupTarget> targets, Span span, Reason reason, Mono<Void> meanwhile) {
         return Mono.defer(() -> {
             List<Missing> missing = new ArrayList<>();
             targets.forEach(target -> missing.add(new Missing(target, span)));
@@ -111,7 +111,7 @@ public final class WalArrival {
     }
 
     /** Returns the directory of WAL that was listed last in a repository. */
-    public List<StoredObject> lastListed(BackupTarget target) {
+    List<StoredObject> lastListed(BackupTarget target) {
         return listings.getOrDefault(target.name(), List.of());
     }
 

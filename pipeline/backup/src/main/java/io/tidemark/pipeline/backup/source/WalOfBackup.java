@@ -19,7 +19,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Reads the WAL that a running server wrote during its backup, from a repository. */
-public final class WalOfBackup {
+final class WalOfBackup {
     private final SystemIdentifier system;
     private final WalSegmentSize size;
     private final WalArrival.Span span;
@@ -30,8 +30,7 @@ public final class WalOfBackup {
      * @param stop reading ends behind this position
      * @param mainDataBytes how many bytes of each record's main data are kept
      */
-    public WalOfBackup(
-            SystemIdentifier system, WalSegmentSize size, WalArrival.Span span, Lsn stop, int mainDataBytes) {
+    WalOfBackup(SystemIdentifier system, WalSegmentSize size, WalArrival.Span span, Lsn stop, int mainDataBytes) {
         this.system = system;
         this.size = size;
         this.span = span;
@@ -49,7 +48,7 @@ public final class WalOfBackup {
      * @return whether all wanted records were read; false if no repository could deliver them. Fails only if {@code meanwhile}
      *     does
      */
-    public Mono<Boolean> read(
+    Mono<Boolean> read(
             List<BackupTarget> targets, Consumer<WalRecord> records, BooleanSupplier isWanted, Mono<Void> meanwhile) {
         return Flux.fromIterable(targets)
                 .transform(inTurn(

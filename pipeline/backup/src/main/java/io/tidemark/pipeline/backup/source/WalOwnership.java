@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
  * Checks that the WAL which a repository holds for a backup was written by the server that was backed up. A name does not prove
  * that: a server that was set back in time writes segments whose names exist already, and archiving refuses them.
  */
-public final class WalOwnership {
+final class WalOwnership {
     private static final int MAIN_DATA_BYTES = 64;
 
     private final WalOfBackup lastSegment;
@@ -31,7 +31,7 @@ public final class WalOwnership {
      * @param start where the backup began
      * @param stop end of the backup's last record
      */
-    public WalOwnership(SystemIdentifier system, WalSegmentSize size, WalSegmentName last, Lsn start, Lsn stop) {
+    WalOwnership(SystemIdentifier system, WalSegmentSize size, WalSegmentName last, Lsn start, Lsn stop) {
         this.lastSegment = new WalOfBackup(system, size, new WalArrival.Span(last, last), stop, MAIN_DATA_BYTES);
         this.last = last;
         this.start = start;
@@ -60,7 +60,7 @@ public final class WalOwnership {
     }
 
     /** Fails with {@link IntegrityFailed} if the WAL comes from another server. */
-    public Mono<Void> requireIn(BackupTarget target) {
+    Mono<Void> requireIn(BackupTarget target) {
         return Mono.defer(() -> {
                     Seen seen = new Seen();
                     return lastSegment

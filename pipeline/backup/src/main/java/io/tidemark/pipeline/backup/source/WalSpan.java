@@ -26,7 +26,7 @@ import java.nio.file.StandardOpenOption;
  * @param redo where replay begins
  * @param stop end of the last record that is needed
  */
-public record WalSpan(Lsn redo, Lsn stop, WalSegmentSize size, TimelineId first, TimelineId last) {
+record WalSpan(Lsn redo, Lsn stop, WalSegmentSize size, TimelineId first, TimelineId last) {
     private static final int RECORD_HEADER_BYTES = 24;
     private static final int SHORT_PAGE_HEADER_BYTES = 24;
     private static final int LONG_PAGE_HEADER_BYTES = 40;

@@ -11,7 +11,7 @@ import java.util.Map;
  * Finds settings in a server's configuration files that PostgreSQL 15 or newer does not know. Old guides, habits and upgrades
  * leave them there. The running server does not report them, but its next start fails.
  */
-public final class ServerFiles {
+final class ServerFiles {
     private static final String NO_START = ", so the server will not start again";
 
     /** Settings that do not exist, with what to use instead. */
@@ -36,7 +36,7 @@ public final class ServerFiles {
     private ServerFiles() {}
 
     /** @param majorVersion of the server; 0 if it is not known */
-    public static List<Finding> judged(String probe, ServerConfiguration configuration, int majorVersion) {
+    static List<Finding> judged(String probe, ServerConfiguration configuration, int majorVersion) {
         List<Finding> findings = new ArrayList<>();
         for (ServerConfiguration.Fault fault : configuration.faults()) {
             findings.add(Finding.failed(

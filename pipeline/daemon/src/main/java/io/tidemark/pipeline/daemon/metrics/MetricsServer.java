@@ -25,7 +25,7 @@ import reactor.util.retry.Retry;
  * and the number of calls at a time is limited. So a caller that misbehaves can only disturb other callers.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing a connection or a thread fails
-public final class MetricsServer {
+final class MetricsServer {
     private static final Duration CALL = Duration.ofSeconds(10);
     private static final Duration AGAIN = Duration.ofMinutes(1);
     private static final int MOST_CALLERS = 16;
@@ -42,7 +42,7 @@ public final class MetricsServer {
     private final String pagePolicy = RecoveryPage.policy();
 
     /** @param timer for the pause before an address that is in use is tried again */
-    public MetricsServer(InetSocketAddress address, HostMetrics metrics, EventLog events, Scheduler timer) {
+    MetricsServer(InetSocketAddress address, HostMetrics metrics, EventLog events, Scheduler timer) {
         this(address, metrics, events, timer, CALL);
     }
 
@@ -57,7 +57,7 @@ public final class MetricsServer {
     /**
      * Serves until it is cancelled. Never fails: if the address is in use, this is reported once, and tried again each minute.
      */
-    public Mono<Void> run() {
+    Mono<Void> run() {
         AtomicBoolean told = new AtomicBoolean();
         return Mono.usingWhen(
                 Mono.fromSupplier(() -> new MultiThreadIoEventLoopGroup(

@@ -37,7 +37,7 @@ import reactor.core.publisher.Flux;
  *
  * <p>A run may be killed at any moment, and several may run at once. One put decides each step, and the next run continues.
  */
-public final class Expiry {
+final class Expiry {
     /** One part of the reserve has room for the records about so many backups. */
     private static final int FEW = 8;
 
@@ -55,7 +55,7 @@ public final class Expiry {
     private long deletedSegments;
 
     /** For one run. */
-    public Expiry(
+    Expiry(
             Repository repository,
             @Nullable LocalSystem local,
             RetentionPolicy policy,
@@ -70,7 +70,7 @@ public final class Expiry {
     }
 
     /** Whether a run has something to do even without rules: a person has expired a backup by its label, and it is not deleted yet. */
-    public static boolean isAskedFor(RootInfo info) {
+    static boolean isAskedFor(RootInfo info) {
         return CompleteBackup.all(info).stream().anyMatch(CompleteBackup::isExpiredByLabel);
     }
 
@@ -80,7 +80,7 @@ public final class Expiry {
      *
      * @param named the one backup that a person wants to remove; null to apply the rules
      */
-    public ExpiryReport run(RootInfo info, @Nullable BackupLabel named) {
+    ExpiryReport run(RootInfo info, @Nullable BackupLabel named) {
         if (named == null && !policy.isSet() && !isAskedFor(info)) {
             return new ExpiryReport(
                     repository.name(), isDryRun(), List.of(), 0, 0, 0, 0, List.of(), List.of(), List.of(), 0);

@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  * Gives an export the internal keys that its source lacks, because the key server was away during the backup. The receiver of an export has no
  * principal key. Closing it wipes the keys. The methods block.
  */
-public final class ExportKeys implements AutoCloseable {
+final class ExportKeys implements AutoCloseable {
     private final Repository source;
     private final Access access;
     private final Map<CatalogName.Capture, InternalKeys> opened = new LinkedHashMap<>();
 
     /** @param principals null if the new configuration keeps no internal keys, or none may be asked for */
-    public record Access(@Nullable PrincipalKeys principals, Function<CatalogName.Capture, Captures> writer) {}
+    record Access(@Nullable PrincipalKeys principals, Function<CatalogName.Capture, Captures> writer) {}
 
     ExportKeys(Repository source, Access access) {
         this.source = source;

@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The repositories of the new configuration. They share one new keyset, and get their markers only when they are complete. */
-public final class NewRepositories implements AutoCloseable {
+final class NewRepositories implements AutoCloseable {
     private final List<Repository> all = new ArrayList<>();
     private final List<InitTarget> targets;
     private final KeysetAccess keysets;
@@ -44,7 +44,7 @@ public final class NewRepositories implements AutoCloseable {
     private final SecureRandom random;
 
     /** @param targets the first one is filled from the source, and the others from the first */
-    public NewRepositories(
+    NewRepositories(
             List<InitTarget> targets,
             KeysetAccess keysets,
             RepositoryAccess access,

@@ -60,7 +60,7 @@ import reactor.core.scheduler.Scheduler;
  * One run of a re-encryption. It copies what the new repositories lack, so the same steps are the long first pass, the rest after a kill, the short
  * last pass, and the comparison before the old repository is deleted.
  */
-public final class Reencryption {
+final class Reencryption {
     private static final int LEVEL = 3;
 
     /** After the finish, objects that are at most so much older are compared by content, even if the target has one of that name and length. */
@@ -74,13 +74,13 @@ public final class Reencryption {
     private ReencryptionReport.@Nullable Export exported;
 
     /** @param others the other repositories of the old configuration, by their names */
-    public record Source(Repository repository, List<GenerationRecord> keys, Map<String, Mono<Repository>> others) {}
+    record Source(Repository repository, List<GenerationRecord> keys, Map<String, Mono<Repository>> others) {}
 
     /**
      * @param settings of the new configuration, without the root
      * @param copy fills the other new repositories
      */
-    public record Parts(
+    record Parts(
             String cluster,
             SavedSettings settings,
             Copy copy,
@@ -90,14 +90,14 @@ public final class Reencryption {
             Progress progress,
             ExportKeys.Access keys) {}
 
-    public Reencryption(Source source, NewRepositories target, ReencryptionRequest request, Parts parts) {
+    Reencryption(Source source, NewRepositories target, ReencryptionRequest request, Parts parts) {
         this.source = source;
         this.target = target;
         this.request = request;
         this.parts = parts;
     }
 
-    public ReencryptionReport run() {
+    ReencryptionReport run() {
         BackupLabel label = request.backup();
         if (label != null) {
             return report(export(label), List.of());

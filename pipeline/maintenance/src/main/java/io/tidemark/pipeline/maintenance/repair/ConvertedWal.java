@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
  * twice, at least a day apart, before the first one is removed. A small index object records when the first comparison was. It
  * is no proof, so the second comparison reads both forms in full again.
  */
-public final class ConvertedWal {
+final class ConvertedWal {
     private static final Duration REST = Duration.ofHours(24);
     /** How many segments are compared at a time. Each comparison reads two segments, and they share the processor. */
     private static final int AT_ONCE = 2;
@@ -61,7 +61,7 @@ public final class ConvertedWal {
      *
      * @param principals asked only if the repository does not have the internal keys
      */
-    public static RepairReport run(
+    static RepairReport run(
             Repository repository, PrincipalKeys principals, EventLog events, MarkWriter writer, RunMode mode) {
         ConvertedWal run = new ConvertedWal(repository, writer, mode);
         // If a file of the key provider is missing on this host, its keys cannot be fetched. That must not stop the

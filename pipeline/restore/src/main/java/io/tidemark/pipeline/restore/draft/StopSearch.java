@@ -20,7 +20,7 @@ import reactor.core.publisher.Flux;
  * Finds the record at which recovery stops, in the same way for every kind of target. It reads the segment with the target, and
  * goes back only as far as a DROP DATABASE may have begun that is still running there.
  */
-public final class StopSearch {
+final class StopSearch {
 
     /** How many segments before and after the target are looked at. */
     private static final int MOST_SEGMENTS = 256;
@@ -39,7 +39,7 @@ public final class StopSearch {
      * @param goal its target is a position if it was a transaction or a restore point that the archive has
      * @param end the end of the archived WAL
      */
-    public StopSearch(ReplayedLog log, RecoveryGoal goal, Header backup, Lsn end) {
+    StopSearch(ReplayedLog log, RecoveryGoal goal, Header backup, Lsn end) {
         this.log = log;
         this.goal = goal;
         this.backup = backup;
@@ -49,7 +49,7 @@ public final class StopSearch {
     }
 
     /** WAL that is damaged is left to other checks, but a store that does not answer is an error. */
-    public RecoveryStop find() {
+    RecoveryStop find() {
         if (!first.isBefore(end)) {
             return RecoveryStop.UNKNOWN;
         }

@@ -15,7 +15,7 @@ import java.util.function.Function;
  * Finds another backup for the same target when a backup is damaged, and names it in the error. This is the newest backup that
  * does not need the damaged object and has all of its own objects. Their length is checked, their content is not.
  */
-public final class OtherBackup {
+final class OtherBackup {
     /** How many backups are tried. For each of them a manifest is read. */
     private static final int MOST = 10;
 
@@ -23,7 +23,7 @@ public final class OtherBackup {
     private final Function<RestoreRequest, RestorePlan> planning;
 
     /** @param planning makes a plan for the same directory */
-    public OtherBackup(RestoreRequest request, Function<RestoreRequest, RestorePlan> planning) {
+    OtherBackup(RestoreRequest request, Function<RestoreRequest, RestorePlan> planning) {
         this.request = request;
         this.planning = planning;
     }
@@ -33,7 +33,7 @@ public final class OtherBackup {
      *
      * @param labels the backups that have not expired, of all repositories
      */
-    public TidemarkException nameIn(TidemarkException damage, Set<BackupLabel> labels) {
+    TidemarkException nameIn(TidemarkException damage, Set<BackupLabel> labels) {
         for (BackupLabel label : labels.stream()
                 .filter(one -> !one.equals(request.goal().backup()))
                 .sorted(Comparator.reverseOrder())

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Decides where tablespaces and a {@code pg_wal} outside of the data directory go: to their old directories, or where the user
  * has mapped them to. They must not lie in the data directory or in each other. Looks at the disk and changes nothing. Blocks.
  */
-public final class PlacesPlanner {
+final class PlacesPlanner {
 
     private static final FileMode PRIVATE = new FileMode(0700);
 

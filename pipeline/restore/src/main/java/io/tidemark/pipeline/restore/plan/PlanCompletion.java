@@ -69,7 +69,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@link ServerPlan} collects the settings of the restored server, and the notes for the user.
  * </ol>
  */
-public final class PlanCompletion {
+final class PlanCompletion {
     private final RestoreRequest request;
     private final RestoreCommandLine restoreCommand;
     private final @Nullable RestoreMarker before;
@@ -81,7 +81,7 @@ public final class PlanCompletion {
      * @param before the marker that this restore has already written with the plan of a repository that failed; null if nothing is written
      *     yet
      */
-    public PlanCompletion(
+    PlanCompletion(
             RestoreRequest request,
             RestoreCommandLine restoreCommand,
             @Nullable RestoreMarker before,
@@ -102,7 +102,7 @@ public final class PlanCompletion {
      * @param all the drafts of all repositories. Recovery asks those that have the same WAL
      * @param failures why other repositories gave no draft; the plan says it to the user
      */
-    public RestorePlan complete(Draft draft, List<Draft> all, List<? extends Throwable> failures) {
+    RestorePlan complete(Draft draft, List<Draft> all, List<? extends Throwable> failures) {
         new DamageDetour(request.goal(), draft).requireWholeCluster(request.command());
         ManifestSurvey survey = draft.verdict().missing().isEmpty()
                 ? ManifestSurvey.of(draft.manifest())

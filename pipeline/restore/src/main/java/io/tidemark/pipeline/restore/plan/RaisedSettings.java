@@ -15,11 +15,11 @@ import java.util.Map;
  *
  * @param notes what the user should know
  */
-public record RaisedSettings(List<ServerSetting> settings, List<String> notes) {
+record RaisedSettings(List<ServerSetting> settings, List<String> notes) {
     /** PostgreSQL's default values. */
     private static final Map<String, Integer> DEFAULTS = new StandbySettings(100, 8, 10, 0, 64).byName();
 
-    public RaisedSettings {
+    RaisedSettings {
         settings = List.copyOf(settings);
         notes = List.copyOf(notes);
     }
@@ -28,7 +28,7 @@ public record RaisedSettings(List<ServerSetting> settings, List<String> notes) {
      * @param needed what the origin had at the time of the backup, and what the WAL needs
      * @param configuration the configuration files; later ones override earlier ones
      */
-    public static RaisedSettings of(ReplayedSettings.Found needed, List<String> configuration) {
+    static RaisedSettings of(ReplayedSettings.Found needed, List<String> configuration) {
         List<ServerSetting> settings = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         List<String> raised = new ArrayList<>();

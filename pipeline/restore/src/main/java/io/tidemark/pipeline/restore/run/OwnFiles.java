@@ -35,21 +35,21 @@ import java.util.Set;
  * Writes the files that do not come from the backup as they are: {@code postgresql.auto.conf}, {@code recovery.signal}, the
  * files that tell archive-get what to do, and {@code backup_label} and {@code tablespace_map}, which are part of the manifest.
  */
-public final class OwnFiles {
+final class OwnFiles {
     private static final int MAX_CONF_BYTES = 16 << 20;
 
     private final RestorePlan plan;
     private final SafeDirectory root;
     private final Clock clock;
 
-    public OwnFiles(RestorePlan plan, SafeDirectory root, Clock clock) {
+    OwnFiles(RestorePlan plan, SafeDirectory root, Clock clock) {
         this.plan = plan;
         this.root = root;
         this.clock = clock;
     }
 
     /** Returns how many of these files lie directly in the data directory and are not in the backup. */
-    public static int entriesAtTop(RestorePlan plan) {
+    static int entriesAtTop(RestorePlan plan) {
         int own = 2;
         own += plan.survey().hasAutoConf() ? 0 : 1;
         own += plan.survey().header().backupLabel() == null ? 0 : 1;
@@ -81,7 +81,7 @@ public final class OwnFiles {
      *
      * @return what was changed in the configuration, for the user
      */
-    public List<Note> write() throws IOException {
+    List<Note> write() throws IOException {
         plan.config().write(plan.places().root());
         String heading = "by tidemark restore of backup " + plan.backup() + ", " + UtcTime.format(clock.instant());
         AutoConf.Rewritten conf = AutoConf.rewrite(

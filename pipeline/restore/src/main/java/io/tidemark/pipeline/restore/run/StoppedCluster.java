@@ -32,13 +32,13 @@ import java.util.stream.Stream;
  * have, removes {@code pg_control}, so that nobody can start the half restored cluster, and removes what the backup does not
  * have. If it is interrupted, the next run does all of this again. One use.
  */
-public final class StoppedCluster {
+final class StoppedCluster {
     private final RestorePlan plan;
     private final Clock clock;
     /** The files of the old {@code pg_wal} that {@link #saveWal} has saved, and that must go before their keys do. */
     private final List<Path> saved = new ArrayList<>();
 
-    public StoppedCluster(RestorePlan plan, Clock clock) {
+    StoppedCluster(RestorePlan plan, Clock clock) {
         this.plan = plan;
         this.clock = clock;
     }
@@ -50,7 +50,7 @@ public final class StoppedCluster {
      * @param moves gets the files that the restored {@code pg_wal} must take from their new place
      * @return what the user should know
      */
-    public List<String> saveWal(Moves moves) throws IOException {
+    List<String> saveWal(Moves moves) throws IOException {
         Path root = plan.places().root();
         Path restored = plan.places().wal();
         Path old = Files.isDirectory(RestoredPaths.WAL.under(root))
@@ -153,7 +153,7 @@ public final class StoppedCluster {
      *
      * @return what the user should know
      */
-    public List<String> giveUp() throws IOException {
+    List<String> giveUp() throws IOException {
         Path root = plan.places().root();
         if (Files.deleteIfExists(ManifestSurvey.CONTROL.under(root))) {
             SafeDirectory.sync(ManifestSurvey.GLOBAL.under(root));
