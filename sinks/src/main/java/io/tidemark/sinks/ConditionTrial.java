@@ -157,7 +157,7 @@ public final class ConditionTrial {
     }
 
     private StoreUnsuitable unsuitable(PutKind kind, String what) {
-        return new StoreUnsuitable(store.location() + " " + kind.fault + ": " + what, null);
+        return StoreUnsuitable.withoutConditionalWrites(store.location() + " " + kind.fault + ": " + what, null);
     }
 
     private static byte[] content(int writer) {

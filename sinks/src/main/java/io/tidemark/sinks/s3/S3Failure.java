@@ -164,6 +164,14 @@ final class S3Failure {
                 && (answer.statusCode() == 501 || code(answer).equals("NotImplemented"));
     }
 
+    /** Takes "not implemented" in a trial of conditional writes for a refusal of the condition. Returns any other failure as it is. */
+    static Throwable asRefusedCondition(Throwable failure, String location) {
+        return isNotImplemented(failure) && failure.getCause() instanceof S3Exception answer
+                ? StoreUnsuitable.withoutConditionalWrites(
+                        location + " refuses a conditional write: " + words(answer), answer)
+                : failure;
+    }
+
     /** Returns whether other credentials might be accepted. An answer to HEAD has no code; its status is 400 if a token has expired. */
     static boolean isAboutCredentials(Throwable failure) {
         return failure.getCause() instanceof S3Exception answer
@@ -204,7 +212,7 @@ final class S3Failure {
 
     private StoreException answered(Request asked, S3Exception answer) {
         String code = code(answer);
-        String said = said(asked, answer, code);
+        String said = start(asked) + ": " + words(answer);
         return switch (code) {
             case "NoSuchKey", "NoSuchVersion" -> new ObjectMissing(said, answer);
             case "NoSuchBucket", "InvalidBucketName" ->
@@ -348,11 +356,12 @@ final class S3Failure {
                 : SdkWords.of(text);
     }
 
-    private String said(Request asked, S3Exception answer, String code) {
+    private static String words(S3Exception answer) {
+        String code = code(answer);
         AwsErrorDetails details = answer.awsErrorDetails();
         String message =
                 details == null || details.errorMessage() == null ? "" : ": " + SdkWords.of(details.errorMessage());
-        return start(asked) + ": " + answer.statusCode() + (code.isEmpty() ? "" : " " + code) + message;
+        return answer.statusCode() + (code.isEmpty() ? "" : " " + code) + message;
     }
 
     private static String start(Request asked) {

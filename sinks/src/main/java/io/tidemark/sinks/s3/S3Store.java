@@ -99,13 +99,11 @@ public final class S3Store implements ObjectStore {
                 ? Mono.empty()
                 : new ConditionTrial(this)
                         .run(trial)
+                        .onErrorMap(error -> S3Failure.asRefusedCondition(error, location()))
                         .onErrorMap(
-                                error -> error instanceof StoreUnsuitable
-                                        && (error.getCause() == null || S3Failure.isNotImplemented(error)),
-                                error -> new StoreUnsuitable(
-                                        String.valueOf(error.getMessage()).replaceFirst("(?s)\nHINT: .*", "")
-                                                + "\nHINT: " + advice,
-                                        error));
+                                error -> error instanceof StoreUnsuitable store && store.lacksConditionalWrites(),
+                                error -> StoreUnsuitable.withoutConditionalWrites(
+                                        error.getMessage() + "\nHINT: " + advice, error));
         SortedListing inShortPages =
                 new SortedListing(listing.pages().withPagesOf(ListingTrial.PAGE), listing.root(), listing.order());
         Mono<Void> listings =

@@ -156,8 +156,11 @@ final class NameClaimTest {
         try (Scripted plain = new Scripted(
                 WriteOptions.PLAIN, S3Fault.on(S3Operation.PUT_OBJECT).answers(501, "NotImplemented"))) {
             assertThatThrownBy(() -> plain.store().tried(NAME, "the advice").block(PATIENCE))
-                    .isInstanceOf(StoreUnsuitable.class)
-                    .hasMessageEndingWith("HINT: the advice");
+                    .isInstanceOfSatisfying(
+                            StoreUnsuitable.class,
+                            refusal ->
+                                    assertThat(refusal.lacksConditionalWrites()).isTrue())
+                    .hasMessageMatching(".* refuses a conditional write: 501 NotImplemented.*\nHINT: the advice");
             assertThat(plain.server.requests(S3Operation.PUT_OBJECT))
                     .allMatch(request -> request.header("if-none-match").equals("*"));
         }
