@@ -45,7 +45,7 @@ struct deferred {
     struct waiter *waiters;
 };
 
-/* main.c */
+/* process.c */
 __attribute__((format(printf, 1, 2))) void report(const char *format, ...);
 __attribute__((format(printf, 1, 2), noreturn)) void die(const char *format, ...);
 void start_thread(void *(*run)(void *), void *argument);

@@ -11,7 +11,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
-#include <stdarg.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,53 +22,13 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { FAILED = 1, USAGE = 2, NOT_SUPPORTED = 3, SAVE_MILLISECONDS = 500, LONGEST_PAUSE_SECONDS = 16 };
+enum { USAGE = 2, NOT_SUPPORTED = 3, SAVE_MILLISECONDS = 500, LONGEST_PAUSE_SECONDS = 16 };
 
 static struct fuse *mounted;
 /* The directory that the mount hides. */
 static int mount_point;
 static atomic_int filler;
 static atomic_bool is_stopping, is_exchanged;
-
-static void report_with(const char *format, va_list arguments)
-{
-    char text[512], now[32];
-    struct tm parts;
-    vsnprintf(text, sizeof text, format, arguments);
-    strftime(now, sizeof now, "%FT%TZ", gmtime_r(&(time_t){time(NULL)}, &parts));
-    dprintf(STDERR_FILENO, "%s tidemark-fs: %s\n", now, text);
-}
-
-void report(const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    report_with(format, arguments);
-    va_end(arguments);
-}
-
-void die(const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    report_with(format, arguments);
-    va_end(arguments);
-    _exit(FAILED);
-}
-
-void start_thread(void *(*run)(void *), void *argument)
-{
-    pthread_t thread;
-    int error = pthread_create(&thread, NULL, run, argument);
-    if (error != 0)
-        die("cannot start a thread: %s", strerror(error));
-    pthread_detach(thread);
-}
-
-void pause_for(int milliseconds)
-{
-    nanosleep(&(struct timespec){milliseconds / 1000, milliseconds % 1000 * 1000000L}, NULL);
-}
 
 /* Only one process may serve a filling. Other commands test the lock for a moment, so it is tried several times. */
 static void take_lock(void)
