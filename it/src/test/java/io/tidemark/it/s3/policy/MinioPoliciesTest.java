@@ -25,11 +25,14 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs each job with the policies in deploy/policies/minio, which MinIO itself enforces. */
+/** Runs each job with the policies in deploy/policies/minio and deploy/policies/claims, which MinIO itself enforces. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class MinioPoliciesTest {
     private static final Path POLICIES = Path.of(System.getProperty("tidemark.root"), "deploy/policies");
@@ -49,6 +52,20 @@ final class MinioPoliciesTest {
             List<JsonElement> amazon = statements(name, "NothingIsOverwritten");
 
             assertThat(statements("minio/" + name, "NoVersionGoes")).as(name).isEqualTo(amazon);
+        }
+    }
+
+    @Test
+    void policiesForClaims_allowWhatThoseForMinioDo_andClaims() throws IOException {
+        for (String name : List.of("archiver", "backup")) {
+            Predicate<JsonElement> allows =
+                    one -> one.getAsJsonObject().get("Effect").getAsString().equals("Allow");
+            assertThat(statements("claims/" + name, "ClaimNames").stream()
+                            .filter(allows)
+                            .toList())
+                    .isEqualTo(statements("minio/" + name, "").stream()
+                            .filter(allows)
+                            .toList());
         }
     }
 
@@ -74,12 +91,16 @@ final class MinioPoliciesTest {
                 .toList();
     }
 
-    @Test
-    void eachJob_worksWithItsPolicy_andWarnsOfNothing(TestEnvironment environment, S3Servers servers) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"required", "optional"})
+    void eachJob_worksWithItsPolicy_andWarnsOfNothing(
+            String conditionalWrites, TestEnvironment environment, S3Servers servers) throws Exception {
         Minio minio = servers.minio();
         String bucket = minio.newBucket();
         for (String name : NAMES) {
-            String policy = Files.readString(POLICIES.resolve("minio/" + name + ".json"));
+            boolean claims = conditionalWrites.equals("optional")
+                    && List.of("archiver", "backup").contains(name);
+            String policy = Files.readString(POLICIES.resolve((claims ? "claims/" : "minio/") + name + ".json"));
             users.put(
                     name,
                     new MinioUsers(minio)
@@ -90,7 +111,8 @@ final class MinioPoliciesTest {
         try (Cluster made = new Cluster(environment, 17, List.of("far"))
                 .inBucket("far", minio, bucket)
                 .warningOnlyOf()) {
-            cluster = made;
+            cluster = made.inPlace(
+                    "far", made.bucket("far").replace(" }", ", conditional-writes: " + conditionalWrites + " }"));
             cluster.initRepositories(as("keys", "--without-recovery-key"));
             Identity service = users.get("service");
             Files.writeString(cluster.directory().resolve("far.id"), service.accessKey());
@@ -169,6 +191,11 @@ final class MinioPoliciesTest {
             assertThat(user.send("PUT", root + "/keys/new").statusCode())
                     .as(name)
                     .isEqualTo(name.equals("keys") ? 200 : 403);
+            for (String cache : List.of("/index/system/1", "/index/compared/1/wal/any", "/index/compared/1/tde/any")) {
+                assertThat(user.send("PUT", root + cache).statusCode())
+                        .as("%s: %s", name, cache)
+                        .isEqualTo(List.of("service", "maintainer", "keys").contains(name) ? 200 : 403);
+            }
             assertThat(user.send("DELETE", root + "/1/wal/any").statusCode())
                     .as(name)
                     .isEqualTo(name.equals("service") || name.equals("maintainer") ? 204 : 403);
