@@ -6,31 +6,25 @@ import io.tidemark.it.child.CondaProgram;
 import io.tidemark.pipeline.extras.scratch.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** A Garage server of one node, with plain HTTP on the loopback address. It has no conditional writes, and a region of its own. */
-public final class Garage implements S3Server, AutoCloseable {
+public final class Garage extends LocalS3Server {
 
     private static final CondaProgram PROGRAM = new CondaProgram("garage", "garage=2.2.0");
 
-    /** Garage prescribes the form of both. */
-    private static final Identity OWNER = new Identity("GK" + "0a".repeat(12), "5b".repeat(32));
-
-    private final int port = ChildServer.freePort();
-    private final AtomicInteger buckets = new AtomicInteger();
     private final List<String> command;
     private final ChildServer process;
 
     /** @param directory an empty directory */
     Garage(Path directory) {
+        super("Garage", onLoopback(ChildServer.freePort()));
+        int port = endpoint().getPort();
         int rpc = ChildServer.freePort();
         Path configuration = directory.resolve("garage.toml");
         try {
@@ -88,28 +82,8 @@ public final class Garage implements S3Server, AutoCloseable {
     }
 
     @Override
-    public String name() {
-        return "Garage";
-    }
-
-    @Override
-    public URI endpoint() {
-        return URI.create("http://127.0.0.1:" + port);
-    }
-
-    @Override
-    public Identity owner() {
-        return OWNER;
-    }
-
-    @Override
-    public Optional<Path> authority() {
-        return Optional.empty();
-    }
-
-    @Override
     public String newBucket() {
-        String bucket = "bucket-" + buckets.incrementAndGet();
+        String bucket = nextBucketName();
         run("bucket", "create", bucket);
         run("bucket", "allow", "--read", "--write", bucket, "--key", OWNER.accessKey());
         return bucket;

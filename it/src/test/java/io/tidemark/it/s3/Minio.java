@@ -6,12 +6,8 @@ import io.tidemark.pipeline.extras.servers.MinioProcess;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.opentest4j.TestAbortedException;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
@@ -19,13 +15,12 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /** A MinIO server, as a process if the program can be installed, otherwise or with {@code -Dtidemark.minio-in-container} in a container. */
-public final class Minio implements S3Server, AutoCloseable {
+public final class Minio extends LocalS3Server {
     public static final CondaProgram PROGRAM = new CondaProgram(MinioProcess.PROGRAM, MinioProcess.PACKAGE);
     /** MinIO has removed its images from Docker Hub. */
     private static final DockerImageName IMAGE =
             DockerImageName.parse("quay.io/minio/minio:RELEASE.2025-09-07T16-13-09Z");
 
-    private static final Identity OWNER = new Identity("tidemark-owner", "owner-secret-of-a-test");
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "MINIO_ROOT_USER",
             OWNER.accessKey(),
@@ -36,16 +31,11 @@ public final class Minio implements S3Server, AutoCloseable {
             "MINIO_UPDATE",
             "off");
     private static final int PORT = 9000;
-    private static final int UNAVAILABLE = 503;
-    private static final Duration READY = Duration.ofMinutes(1);
-    private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final URI endpoint;
     private final Runnable end;
-    private final AtomicInteger buckets = new AtomicInteger();
 
     private Minio(URI endpoint, Runnable end) {
-        this.endpoint = endpoint;
+        super("MinIO", endpoint);
         this.end = end;
     }
 
@@ -72,7 +62,7 @@ public final class Minio implements S3Server, AutoCloseable {
         ChildServer process =
                 MinioProcess.of(List.of(program.toString()), directory, port, OWNER.accessKey(), OWNER.secretKey());
         process.start();
-        return new Minio(URI.create("http://127.0.0.1:" + port), process::kill);
+        return new Minio(onLoopback(port), process::kill);
     }
 
     private static Minio inContainer() {
@@ -86,61 +76,20 @@ public final class Minio implements S3Server, AutoCloseable {
                 URI.create("http://" + container.getHost() + ":" + container.getMappedPort(PORT)), container::stop);
     }
 
-    @Override
-    public String name() {
-        return "MinIO";
-    }
-
-    @Override
-    public URI endpoint() {
-        return endpoint;
-    }
-
-    @Override
-    public Identity owner() {
-        return OWNER;
-    }
-
-    @Override
-    public Optional<Path> authority() {
-        return Optional.empty();
-    }
-
-    @Override
-    public String newBucket() {
-        return newBucket(Map.of());
-    }
-
     /** Makes a bucket with Object Lock. */
     public String newLockingBucket() {
-        return newBucket(Map.of("x-amz-bucket-object-lock-enabled", "true"));
+        return newBucket(OBJECT_LOCK);
     }
 
     /** Makes a bucket whose default rule locks each object for three days in the mode COMPLIANCE. */
     public String newComplianceBucket() throws GeneralSecurityException {
         String bucket = newLockingBucket();
-        new SignedRequests(endpoint, OWNER)
+        new SignedRequests(endpoint(), OWNER)
                 .configure(
                         bucket,
                         "object-lock",
                         "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>"
                                 + "<Mode>COMPLIANCE</Mode><Days>3</Days></DefaultRetention></Rule></ObjectLockConfiguration>");
-        return bucket;
-    }
-
-    private String newBucket(Map<String, String> headers) {
-        String bucket = "bucket-" + buckets.incrementAndGet();
-        SignedRequests owner = new SignedRequests(endpoint, OWNER);
-        long deadline = System.nanoTime() + READY.toNanos();
-        int answer = owner.send("PUT", "/" + bucket, Map.of(), headers, "").statusCode();
-        // The server listens before it is ready.
-        while (answer == UNAVAILABLE && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(PAUSE.toNanos());
-            answer = owner.send("PUT", "/" + bucket, Map.of(), headers, "").statusCode();
-        }
-        if (answer != 200) {
-            throw new AssertionError("no bucket: " + answer);
-        }
         return bucket;
     }
 

@@ -1,33 +1,23 @@
 package io.tidemark.it.s3;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.pipeline.extras.scratch.ChildServer;
-import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /** A SeaweedFS server in one process, with plain HTTP on the loopback address. */
-public final class SeaweedFs implements S3Server, AutoCloseable {
+public final class SeaweedFs extends LocalS3Server {
 
     private static final CondaProgram PROGRAM = new CondaProgram("weed", "seaweedfs=4.18");
-    private static final Identity OWNER = new Identity("tidemark-owner", "owner-secret-of-a-test");
-    private static final Duration READY = Duration.ofMinutes(2);
-    private static final Duration PAUSE = Duration.ofMillis(200);
 
-    private final int port = ChildServer.freePort();
-    private final AtomicInteger buckets = new AtomicInteger();
     private final ChildServer process;
 
     /** @param directory an empty directory */
     SeaweedFs(Path directory) {
+        super("SeaweedFS", onLoopback(ChildServer.freePort()));
+        int port = endpoint().getPort();
         List<String> command = new ArrayList<>(List.of(
                 PROGRAM.file().toString(),
                 "server",
@@ -63,40 +53,16 @@ public final class SeaweedFs implements S3Server, AutoCloseable {
     }
 
     @Override
-    public String name() {
-        return "SeaweedFS";
-    }
-
-    @Override
-    public URI endpoint() {
-        return URI.create("http://127.0.0.1:" + port);
-    }
-
-    @Override
-    public Identity owner() {
-        return OWNER;
-    }
-
-    @Override
-    public Optional<Path> authority() {
-        return Optional.empty();
-    }
-
-    @Override
     public String newBucket() {
-        String bucket = "bucket-" + buckets.incrementAndGet();
-        SignedRequests owner = new SignedRequests(endpoint(), OWNER);
-        long deadline = System.nanoTime() + READY.toNanos();
-        // The server listens before it is ready, and a bucket gets its volumes with its first object.
-        for (String path : List.of("/" + bucket, "/" + bucket + "/ready")) {
-            while (owner.send("PUT", path, Map.of(), Map.of(), path.endsWith("/ready") ? "x" : "")
-                            .statusCode()
-                    != 200) {
-                assertThat(System.nanoTime()).as(process::lastLog).isLessThan(deadline);
-                LockSupport.parkNanos(PAUSE.toNanos());
-            }
-        }
+        String bucket = super.newBucket();
+        // A bucket gets its volumes with its first object.
+        put("/" + bucket + "/ready", Map.of(), "x");
         return bucket;
+    }
+
+    @Override
+    boolean mayBeStarting(int status) {
+        return true;
     }
 
     @Override

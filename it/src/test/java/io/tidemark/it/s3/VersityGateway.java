@@ -4,14 +4,10 @@ import io.tidemark.it.child.BuiltProgram;
 import io.tidemark.pipeline.extras.scratch.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -19,13 +15,10 @@ import org.opentest4j.TestAbortedException;
  * checksums, versions and Object Lock. {@code go install} builds it, which takes minutes. So at effort 1 it is only used if it
  * is already there: where the system property {@code tidemark.versitygw} says, or where {@code go install} puts it.
  */
-public final class VersityGateway implements S3Server, AutoCloseable {
-    private static final Identity OWNER = new Identity("tidemark-owner", "owner-secret-of-a-test");
+public final class VersityGateway extends LocalS3Server {
     private static final String MODULE = "github.com/versity/versitygw/cmd/versitygw@v1.8.0";
 
-    private final int port = ChildServer.freePort();
     private final ChildServer process;
-    private final AtomicInteger buckets = new AtomicInteger();
 
     /**
      * Starts a server.
@@ -34,6 +27,8 @@ public final class VersityGateway implements S3Server, AutoCloseable {
      * @param directory an empty directory
      */
     VersityGateway(Path program, Path directory) {
+        super("versitygw", onLoopback(ChildServer.freePort()));
+        int port = endpoint().getPort();
         try {
             Files.createDirectories(directory.resolve("data"));
             Files.createDirectories(directory.resolve("versions"));
@@ -78,44 +73,9 @@ public final class VersityGateway implements S3Server, AutoCloseable {
                                 "needs versitygw: go install " + MODULE + ", or Go and an effort above 1"));
     }
 
-    @Override
-    public String name() {
-        return "versitygw";
-    }
-
-    @Override
-    public URI endpoint() {
-        return URI.create("http://127.0.0.1:" + port);
-    }
-
-    @Override
-    public Identity owner() {
-        return OWNER;
-    }
-
-    @Override
-    public Optional<Path> authority() {
-        return Optional.empty();
-    }
-
-    @Override
-    public String newBucket() {
-        return newBucket(Map.of());
-    }
-
     /** Makes a bucket with versions and Object Lock. */
     public String newLockedBucket() {
-        return newBucket(Map.of("x-amz-bucket-object-lock-enabled", "true"));
-    }
-
-    private String newBucket(Map<String, String> headers) {
-        String bucket = "bucket-" + buckets.incrementAndGet();
-        HttpResponse<String> answer =
-                new SignedRequests(endpoint(), OWNER).send("PUT", "/" + bucket, Map.of(), headers, "");
-        if (answer.statusCode() != 200) {
-            throw new AssertionError("no bucket: " + answer.statusCode() + " " + answer.body());
-        }
-        return bucket;
+        return newBucket(OBJECT_LOCK);
     }
 
     @Override
