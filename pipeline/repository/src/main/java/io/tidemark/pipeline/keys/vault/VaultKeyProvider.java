@@ -18,7 +18,6 @@ import io.tidemark.pipeline.keys.provider.TimeLimit;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -96,9 +95,12 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
     @Override
     public Mono<Instant> endOf(KeyReference reference) {
         return Mono.fromCallable(() -> KeyPath.of(place.mount(), reference))
-                .flatMap(path -> session.ask(
-                        token -> VaultRequest.get(place, path, token),
-                        (answer, read, told) -> answer.status() == 200 ? read.deletion() : Optional.<Instant>empty()))
+                .flatMap(path -> session.ask(token -> VaultRequest.get(place, path, token), (answer, read, told) -> {
+                    if (answer.status() != 200) {
+                        throw refusals.of(answer, read, reference, told);
+                    }
+                    return read.deletion();
+                }))
                 .flatMap(Mono::justOrEmpty)
                 .onErrorMap(KeysFailed.class, refusals::of);
     }
