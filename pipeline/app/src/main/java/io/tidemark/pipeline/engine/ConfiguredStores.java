@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.config.BucketSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.config.declaration.BucketSettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.HintedMessage;
 import io.tidemark.pipeline.failure.StoreFailed;

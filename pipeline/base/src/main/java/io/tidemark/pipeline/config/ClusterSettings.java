@@ -1,8 +1,15 @@
 package io.tidemark.pipeline.config;
 
+import io.tidemark.pipeline.config.declaration.ScheduleSettings;
+import io.tidemark.pipeline.config.declaration.Setting;
+import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
+import io.tidemark.pipeline.config.declaration.SettingType;
+import io.tidemark.pipeline.config.declaration.SettingValues;
+import io.tidemark.pipeline.config.declaration.ZoneName;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +40,71 @@ public record ClusterSettings(
         CheckRules check,
         List<Path> configFiles,
         List<String> excluded) {
+    static final Setting<Path> DATA_DIRECTORY = new Setting<>(
+            "cluster.*.data-directory",
+            new SettingType.AbsolutePath(),
+            null,
+            Disclosure.OPEN,
+            "The cluster's data directory on this host. Archiving and backups need it; a restore does not.",
+            "/var/lib/postgresql/17/main");
+
+    static final Setting<String> ROOT = new Setting<>(
+            "cluster.*.root",
+            new SettingType.HexDigits(32),
+            null,
+            Disclosure.OPEN,
+            "The identifier that `init` printed as `root:`. With it, Tidemark accepts only a keyset that contains the cluster's first key."
+                    + " So nobody who can write to the repository can replace the keyset with a forged one.",
+            "3f0c5a1be2d84c6f9a7b1d2e3c4f5a6b");
+
+    static final Setting<String> NODE = new Setting<>(
+            "cluster.*.node",
+            new SettingType.NodeText(),
+            null,
+            Disclosure.OPEN,
+            "The name of this data directory among the servers of its replication group. Without it, the name is made of the host's name"
+                    + " and a digest of the directory's real path.",
+            "db1-main");
+
+    static final Setting<String> CONNECTION = new Setting<>(
+            "cluster.*.connection",
+            new SettingType.ConnectionText(),
+            null,
+            Disclosure.NOT_IN_ERRORS,
+            "How to reach the server: libpq's keywords or a URI. For everything that is left out, libpq's PG* variables and defaults apply,"
+                    + " except that over TCP the default of sslmode is verify-full. Do not write a password here: put it into a password file"
+                    + " (~/.pgpass, passfile=) or into the variable PGPASSWORD. The password of an encrypted sslkey belongs in a service file, as"
+                    + " sslpassword.",
+            "host=/var/run/postgresql");
+
+    public static final Setting<ZoneId> TIME_ZONE = new Setting<>(
+            "cluster.*.time-zone",
+            new ZoneName(),
+            "UTC",
+            Disclosure.OPEN,
+            "The time zone of `backup.schedule`. The days, weeks, months and years of `retention` also begin in it.",
+            "Europe/Berlin");
+
+    static final Setting<Path> CONFIG_FILES = new Setting<>(
+            "cluster.*.backup.config-files.#",
+            new SettingType.AbsolutePath(),
+            null,
+            Disclosure.OPEN,
+            "A file or a directory on the server's host that each backup stores with the server's configuration, such as a TLS key. Without this setting, no private key and no key ring outside of the data directory is stored.",
+            "/etc/ssl/private/db.key");
+
+    static final List<Setting<?>> ALL = Setting.all(
+            List.of(DATA_DIRECTORY, ROOT, NODE, CONNECTION),
+            TdeSettings.ALL,
+            List.of(TIME_ZONE),
+            byCommand(Setting.all(
+                    ScheduleRules.ALL,
+                    List.of(CONFIG_FILES, ScheduleSettings.EXCLUDE),
+                    RehearsalRules.ALL,
+                    ReceiveRules.ALL,
+                    CheckRules.ALL)),
+            RetentionRules.ALL);
+
     /** Uses the defaults for schedule and retention. */
     public ClusterSettings(
             String name,
@@ -71,5 +143,31 @@ public record ClusterSettings(
     /** Returns the same settings with the default schedule and retention. */
     ClusterSettings withoutBackups() {
         return new ClusterSettings(name, dataDirectory, root, node, connection, tde);
+    }
+
+    static ClusterSettings read(SettingValues values, String name) {
+        return new ClusterSettings(
+                name,
+                values.orNull(DATA_DIRECTORY, name),
+                values.orNull(ROOT, name),
+                values.orNull(NODE, name),
+                values.orNull(CONNECTION, name),
+                TdeSettings.read(values, name),
+                values.required(TIME_ZONE, name),
+                ScheduleRules.read(values, name),
+                RetentionRules.read(values, name),
+                RehearsalRules.read(values, name),
+                ReceiveRules.read(values, name),
+                CheckRules.read(values, name),
+                values.listed(CONFIG_FILES, name),
+                values.listed(ScheduleSettings.EXCLUDE, name));
+    }
+
+    /** The settings of one command must stand together in a configuration file. */
+    private static List<Setting<?>> byCommand(List<Setting<?>> settings) {
+        return settings.stream()
+                .sorted(Comparator.comparing(
+                        setting -> Setting.split(setting.pattern()).get(2)))
+                .toList();
     }
 }

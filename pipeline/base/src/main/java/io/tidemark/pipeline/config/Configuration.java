@@ -1,5 +1,10 @@
 package io.tidemark.pipeline.config;
 
+import io.tidemark.pipeline.config.declaration.Names;
+import io.tidemark.pipeline.config.declaration.Setting;
+import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
+import io.tidemark.pipeline.config.declaration.SettingType;
+import io.tidemark.pipeline.config.declaration.SettingValues;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +32,29 @@ public record Configuration(
         @Nullable ProxySettings proxy,
         NotifyRules notifications,
         @Nullable String defaultCluster) {
+    public static final Setting<String> DEFAULT_CLUSTER = new Setting<>(
+            "default-cluster",
+            new SettingType.NameText("a cluster"),
+            null,
+            Disclosure.OPEN,
+            "The cluster of commands without `--cluster`, if several are configured. `setup` sets it to the first one when it adds a second.",
+            "prod");
+
+    /** All settings, in the order in which the documentation shows them. */
+    static final List<Setting<?>> ALL = Setting.all(
+            List.of(DEFAULT_CLUSTER),
+            ClusterSettings.ALL,
+            RepositorySettings.ALL,
+            KeySettings.ALL,
+            ArchivePushSettings.ALL,
+            ArchiveGetSettings.ALL,
+            BackupDefaults.ALL,
+            RestoreSettings.ALL,
+            Limits.ALL,
+            CompressionSettings.ALL,
+            DaemonRules.ALL,
+            ProxySettings.ALL,
+            NotifyRules.ALL);
 
     public Configuration {
         clusters = Collections.unmodifiableSortedMap(new TreeMap<>(clusters));
@@ -129,5 +157,40 @@ public record Configuration(
     /** Returns whether a repository is reached through a client, and not as a directory. */
     public boolean hasRemoteRepository() {
         return repositories.values().stream().anyMatch(one -> !(one.place() instanceof RepositoryPlace.Directory));
+    }
+
+    /** Builds all records. Each group reports its faults to {@code values}, and the result counts only if there was none. */
+    public static Configuration read(SettingValues values) {
+        SortedMap<String, ClusterSettings> clusters = new TreeMap<>();
+        for (String name : values.clusters()) {
+            clusters.put(name, ClusterSettings.read(values, name));
+        }
+        SortedMap<String, RepositorySettings> repositories = new TreeMap<>();
+        for (String name : values.repositories()) {
+            RepositorySettings.read(values, name).ifPresent(repository -> repositories.put(name, repository));
+        }
+        return new Configuration(
+                clusters,
+                repositories,
+                KeySettings.read(values),
+                ArchivePushSettings.read(values),
+                ArchiveGetSettings.read(values),
+                BackupDefaults.read(values),
+                RestoreSettings.read(values),
+                Limits.read(values),
+                CompressionSettings.read(values),
+                DaemonRules.read(values),
+                ProxySettings.read(values),
+                NotifyRules.read(values),
+                readDefaultCluster(values));
+    }
+
+    private static @Nullable String readDefaultCluster(SettingValues values) {
+        String name = values.orNull(DEFAULT_CLUSTER);
+        if (name != null && !values.clusters().contains(name)) {
+            String key = DEFAULT_CLUSTER.key();
+            values.fault(key, key + ": there is no cluster." + name);
+        }
+        return name;
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config;
 
+import io.tidemark.pipeline.config.declaration.SettingText;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;

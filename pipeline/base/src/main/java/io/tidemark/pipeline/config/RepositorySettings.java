@@ -1,5 +1,15 @@
 package io.tidemark.pipeline.config;
 
+import io.tidemark.pipeline.config.declaration.Choice;
+import io.tidemark.pipeline.config.declaration.Setting;
+import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
+import io.tidemark.pipeline.config.declaration.SettingType;
+import io.tidemark.pipeline.config.declaration.SettingValues;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * One repository: {@code repository.<name>}.
  *
@@ -7,6 +17,33 @@ package io.tidemark.pipeline.config;
  */
 public record RepositorySettings(
         String name, RepositoryPlace place, Requirement requirement, RetentionRules retention) {
+    static final Setting<Path> DIRECTORY = new Setting<>(
+            "repository.*.directory",
+            new SettingType.AbsolutePath(),
+            null,
+            Disclosure.OPEN,
+            "A local directory as the repository. Its file system must have hard links, or a rename that replaces nothing;"
+                    + " `init` creates the cluster's own"
+                    + " directory in it.",
+            "/var/lib/tidemark");
+
+    static final Setting<Requirement> REQUIRED = new Setting<>(
+            "repository.*.required",
+            new Choice<>(List.of(
+                    new Choice.Word<>("true", Requirement.REQUIRED), new Choice.Word<>("false", Requirement.OPTIONAL))),
+            "true",
+            Disclosure.OPEN,
+            "Whether archiving succeeds only after the file is stored durably in this repository too. A repository that is not required may"
+                    + " lag behind; `info` shows this.",
+            "true");
+
+    static final List<Setting<?>> ALL = Setting.all(
+            List.of(DIRECTORY, REQUIRED),
+            RetentionRules.OF_REPOSITORIES,
+            BucketSettings.ALL,
+            AzureAndGoogleSettings.ALL,
+            SftpServerSettings.ALL);
+
     /** Makes a repository without rules of its own. */
     public RepositorySettings(String name, RepositoryPlace place, Requirement requirement) {
         this(name, place, requirement, RetentionRules.NONE);
@@ -15,5 +52,39 @@ public record RepositorySettings(
     /** Returns whether archiving succeeds only after this repository has the file. */
     public boolean required() {
         return requirement == Requirement.REQUIRED;
+    }
+
+    static Optional<RepositorySettings> read(SettingValues values, String name) {
+        Optional<Path> directory = values.value(DIRECTORY, name);
+        Requirement requirement = values.required(REQUIRED, name);
+        RetentionRules retention = RetentionRules.readOfRepository(values, name);
+        String group = "repository." + name;
+        List<String> kinds = new ArrayList<>();
+        for (String kind : List.of("s3", "azure", "gcs", "sftp")) {
+            if (values.keys().stream().anyMatch(key -> key.startsWith(group + "." + kind))) {
+                kinds.add(kind);
+            }
+        }
+        if (kinds.isEmpty()) {
+            if (directory.isEmpty()) {
+                values.missing(DIRECTORY.key(name), group);
+            }
+            return directory.map(
+                    path -> new RepositorySettings(name, new RepositoryPlace.Directory(path), requirement, retention));
+        }
+        if (directory.isPresent() || kinds.size() > 1) {
+            values.fault(
+                    group,
+                    group + ": expected either " + (directory.isPresent() ? "directory or " : "")
+                            + String.join(" or ", kinds));
+            return Optional.empty();
+        }
+        Optional<RepositoryPlace> found = switch (kinds.get(0)) {
+            case "azure" -> new AzureAndGoogleSettings(values, name).azure();
+            case "gcs" -> new AzureAndGoogleSettings(values, name).google();
+            case "sftp" -> SftpServerSettings.read(values, name);
+            default -> BucketSettings.read(values, name);
+        };
+        return found.map(place -> new RepositorySettings(name, place, requirement, retention));
     }
 }

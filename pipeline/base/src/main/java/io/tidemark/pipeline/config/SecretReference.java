@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.config;
 
 import io.tidemark.kmip.text.SecretText;
+import io.tidemark.pipeline.config.declaration.SettingType;
 import io.tidemark.pipeline.failure.KeysFailed;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,19 @@ public sealed interface SecretReference {
 
     /** An environment variable of the process. */
     record OfEnvironment(String name) implements SecretReference {}
+
+    /** The type of a setting that says where a secret is. */
+    record Text() implements SettingType<SecretReference> {
+        @Override
+        public Optional<SecretReference> parse(String text) {
+            return SecretReference.parse(text);
+        }
+
+        @Override
+        public String expected() {
+            return SecretReference.EXPECTED;
+        }
+    }
 
     static Optional<SecretReference> parse(String text) {
         try {

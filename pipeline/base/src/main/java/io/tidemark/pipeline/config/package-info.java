@@ -1,7 +1,7 @@
 /**
- * The configuration: immutable records, and the small types that their values need.
- * Start with {@link io.tidemark.pipeline.config.Configuration}. The package {@code declaration} declares each setting once, with its type,
- * default and description; the package {@code reading} makes a Configuration of files, environment variables and options.
+ * The configuration: an immutable record for each group of settings, which also declares and reads them.
+ * Start with {@link io.tidemark.pipeline.config.Configuration}. The package {@code declaration} has the types of values; the package
+ * {@code reading} collects the values from files, environment variables and options.
  * Never opens a repository or a key: the code that uses a file named here reads that file.
  * Source: docs/reference/configuration.md.
  */

@@ -2,8 +2,6 @@ package io.tidemark.pipeline.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.config.declaration.ConfigurationReference;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.failure.TidemarkException;
 import java.io.IOException;

@@ -17,7 +17,6 @@ import io.tidemark.pipeline.cli.repository.ExpireText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.OpenedRepositories;
@@ -265,15 +264,15 @@ public final class BackupCommand implements Verb {
     private OnlineBackup.Request asked(BackupDefaults configured) {
         Long rate = configured.maxRateBytes();
         if (maxRate != null) {
-            rate = option("--max-rate", Settings.BACKUP_MAX_RATE, maxRate);
+            rate = option("--max-rate", BackupDefaults.MAX_RATE, maxRate);
         }
         BackupDefaults asked = new BackupDefaults(
                 checkpoint == null
                         ? configured.checkpoint()
-                        : option("--checkpoint", Settings.BACKUP_CHECKPOINT, checkpoint),
+                        : option("--checkpoint", BackupDefaults.CHECKPOINT, checkpoint),
                 rate,
                 configured.archiveTimeout(),
-                read == null ? configured.reading() : option("--read", Settings.BACKUP_READ, read),
+                read == null ? configured.reading() : option("--read", BackupDefaults.READ, read),
                 configured.changes(),
                 configured.format());
         return BackupOperation.request(asked, timeline == null ? null : timeline(timeline));

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.cli.setup;
 
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.config.BackupDefaults;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.extras.setup.ArchiveSettings;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.failure.UsageError;
@@ -14,7 +13,7 @@ final class Summaries {
     /** The offer is a further answer to the last question. A new question would take the answers that a script types ahead. */
     static final String ANSWER = "summaries";
 
-    private static final String KEY = Settings.BACKUP_CHANGES.key();
+    private static final String KEY = BackupDefaults.CHANGES.key();
 
     private Summaries() {}
 

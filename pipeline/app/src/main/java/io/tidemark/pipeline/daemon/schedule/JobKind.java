@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One kind of work that the service does by schedule. To add one: declare its schedule in {@code ScheduleSettings.JOBS}, and add a
+ * One kind of work that the service does by schedule. To add one: declare its schedule in {@code ScheduleRules.JOBS}, and add a
  * line to {@link #ALL}. Status, metrics, the alert and further attempts after a failure come with that.
  *
  * @param command the command that does the same by hand. The schedule is {@code cluster.<name>.<command>.schedule}

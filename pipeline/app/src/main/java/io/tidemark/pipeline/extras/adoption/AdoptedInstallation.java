@@ -5,10 +5,11 @@ import static io.tidemark.pipeline.engine.operation.saved.OfferedSettings.isIn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
+import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.config.Settings;
 import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.engine.operation.saved.OfferedSettings;
@@ -221,7 +222,7 @@ public final class AdoptedInstallation {
         Set<String> clusters = from.present().configuration().clusters().keySet();
         if (clusters.size() == 1 && !clusters.contains(from.cluster())) {
             settings.putIfAbsent(
-                    Settings.DEFAULT_CLUSTER.key(), clusters.iterator().next());
+                    Configuration.DEFAULT_CLUSTER.key(), clusters.iterator().next());
         }
     }
 

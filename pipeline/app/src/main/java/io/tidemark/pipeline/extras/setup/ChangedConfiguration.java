@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.extras.setup;
 
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.config.reading.ForeignEncoding;
@@ -58,7 +58,7 @@ public final class ChangedConfiguration {
         NewInstallation.proposed(cluster, server, given).forEach(changed.changes::putIfAbsent);
         if (before.configuration().clusters().size() == 1) {
             changed.changes.put(
-                    Settings.DEFAULT_CLUSTER.key(),
+                    Configuration.DEFAULT_CLUSTER.key(),
                     before.configuration().clusters().firstKey());
         }
         return changed;

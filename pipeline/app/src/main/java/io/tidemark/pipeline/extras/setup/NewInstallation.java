@@ -3,12 +3,13 @@ package io.tidemark.pipeline.extras.setup;
 import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.config.Names;
+import io.tidemark.pipeline.config.ProxySettings;
+import io.tidemark.pipeline.config.Settings;
+import io.tidemark.pipeline.config.declaration.Names;
 import io.tidemark.pipeline.config.declaration.ScheduleSettings;
 import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
-import io.tidemark.pipeline.config.declaration.SiteSettings;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -72,7 +73,7 @@ public final class NewInstallation {
                 && !draft.has("repository.s3.s3.profile")) {
             keys.takeBucketCredentials("s3", environment).forEach(this::set);
         }
-        if (!draft.has(SiteSettings.PROXY_URL.key()) && usesHttp(repository)) {
+        if (!draft.has(ProxySettings.URL.key()) && usesHttp(repository)) {
             ProxyVariables.in(environment).ifPresent(this::takeProxy);
         }
         if (repository.name().equals("sftp")) {
@@ -136,8 +137,8 @@ public final class NewInstallation {
     private void takeProxy(ProxyVariables proxy) {
         proxy.settings().forEach(this::set);
         String password = proxy.password();
-        if (password != null && !draft.has(SiteSettings.PROXY_PASSWORD.key())) {
-            set(SiteSettings.PROXY_PASSWORD.key(), keys.take("proxy.password", password));
+        if (password != null && !draft.has(ProxySettings.PASSWORD.key())) {
+            set(ProxySettings.PASSWORD.key(), keys.take("proxy.password", password));
         }
     }
 
@@ -164,7 +165,7 @@ public final class NewInstallation {
 
     /** Lets incremental backups use the server's WAL summaries, unless {@code --set} has said otherwise. */
     public void useSummaries() {
-        set(Settings.BACKUP_CHANGES.key(), "summaries");
+        set(BackupDefaults.CHANGES.key(), "summaries");
     }
 
     public Path repositoryKey() {

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.extras.setup;
 
-import io.tidemark.pipeline.config.declaration.SiteSettings;
+import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.failure.UsageError;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -46,12 +46,12 @@ record ProxyVariables(
         }
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put(
-                SiteSettings.PROXY_URL.key(),
+                ProxySettings.URL.key(),
                 "http://" + url.group(3) + ":" + Objects.requireNonNullElse(url.group(4), "80"));
         boolean hasLogin =
                 url.group(1) != null && url.group(2) != null && !url.group(2).isEmpty();
         if (hasLogin) {
-            settings.put(SiteSettings.PROXY_USER.key(), decoded(url.group(1)));
+            settings.put(ProxySettings.USER.key(), decoded(url.group(1)));
         } else if (url.group(1) != null) {
             throw new UsageError(
                     "the variable " + name + " has a user without a password",
@@ -68,13 +68,13 @@ record ProxyVariables(
             if (item.isEmpty()) {
                 continue;
             }
-            if (SiteSettings.PROXY_EXCEPT.type().parse(item).isEmpty()) {
+            if (ProxySettings.EXCEPT.type().parse(item).isEmpty()) {
                 throw new UsageError(
                         "the variable " + variable + " has the item '" + item + "', expected "
-                                + SiteSettings.PROXY_EXCEPT.type().expected(),
+                                + ProxySettings.EXCEPT.type().expected(),
                         "correct the variable, or name the proxy with --set proxy.url=http://HOST:PORT");
             }
-            settings.put(SiteSettings.PROXY_EXCEPT.key(Integer.toString(number++)), item);
+            settings.put(ProxySettings.EXCEPT.key(Integer.toString(number++)), item);
         }
     }
 

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.extras.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.config.declaration.Settings;
+import io.tidemark.pipeline.config.ClusterSettings;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -28,7 +28,8 @@ final class HostZoneTest {
     @ValueSource(strings = {"CET", "EET", "EST5EDT", "GB", "NZ", "GMT+05:30"})
     void name_isAcceptedByTheConfiguration_andShowsTheSameTimeInSummerAndWinter(String id) {
         ZoneId zone = ZoneId.of(id);
-        ZoneId written = Settings.TIME_ZONE.type().parse(HostZone.name(zone)).orElseThrow();
+        ZoneId written =
+                ClusterSettings.TIME_ZONE.type().parse(HostZone.name(zone)).orElseThrow();
 
         for (Instant time : List.of(Instant.parse("2030-01-15T00:00:00Z"), Instant.parse("2030-07-15T00:00:00Z"))) {
             assertThat(written.getRules().getOffset(time))

@@ -6,7 +6,7 @@ import java.util.Optional;
  * The name of a bucket, without the address or the path that consoles and other tools write around it. The ARN of an access
  * point is accepted too.
  */
-record BucketName() implements SettingType<String> {
+public record BucketName() implements SettingType<String> {
     @Override
     public Optional<String> parse(String text) {
         boolean plain = text.indexOf('/') < 0 || text.startsWith("arn:");

@@ -39,7 +39,7 @@ public record Choice<T>(List<Word<T>> words) implements SettingType<T> {
     }
 
     /** Returns whether the text is one of YAML's words for false, or {@code never}. */
-    static boolean isNo(String text) {
+    public static boolean isNo(String text) {
         return isAmong(NO, text);
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.config.declaration;
 import java.util.Optional;
 
 /** A path of names between slashes. A slash at its start or end is removed. */
-record MountPath() implements SettingType<String> {
+public record MountPath() implements SettingType<String> {
     private static final int MOST = 200;
 
     @Override

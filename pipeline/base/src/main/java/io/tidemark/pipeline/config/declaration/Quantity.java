@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.config.declaration;
 
-import io.tidemark.pipeline.config.SettingText;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.config.declaration;
 
-import io.tidemark.pipeline.config.SettingText;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -73,5 +73,15 @@ public record Setting<T>(
 
     public static List<String> split(String key) {
         return SettingText.split(key, '.');
+    }
+
+    /** Joins lists of settings. */
+    @SafeVarargs
+    public static List<Setting<?>> all(List<? extends Setting<?>>... groups) {
+        List<Setting<?>> all = new ArrayList<>();
+        for (List<? extends Setting<?>> group : groups) {
+            all.addAll(group);
+        }
+        return List.copyOf(all);
     }
 }

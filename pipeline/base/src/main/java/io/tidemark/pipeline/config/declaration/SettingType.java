@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.config.declaration;
 
 import io.tidemark.kmip.client.KmipHost;
-import io.tidemark.pipeline.config.Names;
-import io.tidemark.pipeline.config.SecretReference;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -96,19 +94,6 @@ public interface SettingType<T> {
         @Override
         public String expected() {
             return "libpq keywords or a URI without a password (a password file or PGPASSWORD holds it)";
-        }
-    }
-
-    /** A reference to a secret. */
-    record Secret() implements SettingType<SecretReference> {
-        @Override
-        public Optional<SecretReference> parse(String text) {
-            return SecretReference.parse(text);
-        }
-
-        @Override
-        public String expected() {
-            return SecretReference.EXPECTED;
         }
     }
 

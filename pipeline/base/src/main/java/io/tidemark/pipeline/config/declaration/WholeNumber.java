@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.config.declaration;
 
-import io.tidemark.pipeline.config.SettingText;
 import java.math.BigInteger;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import java.util.Optional;
  * UTC, or a region of the tz database. Abbreviations such as CET are refused: they do not say in which region's summer time
  * they are meant.
  */
-record ZoneName() implements SettingType<ZoneId> {
+public record ZoneName() implements SettingType<ZoneId> {
     @Override
     public Optional<ZoneId> parse(String text) {
         if (text.equals("UTC")) {

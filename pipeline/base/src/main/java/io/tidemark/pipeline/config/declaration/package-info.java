@@ -1,9 +1,7 @@
 /**
- * Declares every setting once: its name, type, default and description.
- * Start with {@link io.tidemark.pipeline.config.declaration.Settings}, the list. Each entry is a {@link
- * io.tidemark.pipeline.config.declaration.Setting}.
- * Flow: Setting -> package reading (parses and checks values), docs/reference/configuration.md, the template that {@code config template} prints. A
- * new setting needs a declaration here and a component in one of the records of package config.
+ * What a group needs to declare and read its settings. It knows none of the groups.
+ * Start with {@link io.tidemark.pipeline.config.declaration.Setting}, which has a name, a type, a default and a description.
+ * Flow: Setting -> SettingValues (the checked values) -> a record of package config.
  */
 @NullMarked
 package io.tidemark.pipeline.config.declaration;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.config.reading;
 
-import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.Settings;
 import io.tidemark.pipeline.config.StrayCharacter;
 import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.failure.TidemarkException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -150,7 +150,7 @@ public final class ConfigurationDraft {
     public List<String> faults() {
         Faults faults = new Faults();
         List<Given> given = YamlSettings.read(yaml(), "draft", faults);
-        new ConfigurationBuilder(given, faults).build(List.of(), new EffectiveConfiguration.Text("draft", yaml()));
+        var unused = Configuration.read(new GivenValues(given, faults));
         if (faults.isEmpty()) {
             return List.of();
         }

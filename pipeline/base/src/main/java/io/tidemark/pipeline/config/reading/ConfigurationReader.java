@@ -1,11 +1,12 @@
 package io.tidemark.pipeline.config.reading;
 
+import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.HostFiles;
 import io.tidemark.pipeline.config.SettingOrigin;
+import io.tidemark.pipeline.config.Settings;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.SettingType;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.OwnFile;
 import java.io.IOException;
@@ -72,12 +73,12 @@ public final class ConfigurationReader {
         }
         reader.readEnvironment(environment);
         reader.readOptions(set);
-        EffectiveConfiguration effective =
-                new ConfigurationBuilder(reader.given, reader.faults).build(reader.remarks, file);
+        GivenValues values = new GivenValues(reader.given, reader.faults);
+        Configuration configuration = Configuration.read(values);
         if (!reader.faults.isEmpty()) {
             throw reader.faults.exception();
         }
-        return effective;
+        return new EffectiveConfiguration(configuration, values.lines(), reader.remarks, file);
     }
 
     /** Returns the file that would be read, whether it exists or not. */

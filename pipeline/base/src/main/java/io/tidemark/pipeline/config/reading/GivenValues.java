@@ -2,12 +2,13 @@ package io.tidemark.pipeline.config.reading;
 
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.KeyLikeText;
-import io.tidemark.pipeline.config.Names;
 import io.tidemark.pipeline.config.SettingOrigin;
-import io.tidemark.pipeline.config.SettingText;
+import io.tidemark.pipeline.config.Settings;
 import io.tidemark.pipeline.config.StrayCharacter;
+import io.tidemark.pipeline.config.declaration.Names;
 import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
+import io.tidemark.pipeline.config.declaration.SettingText;
+import io.tidemark.pipeline.config.declaration.SettingValues;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,10 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** The values that were written, each checked by the declaration of its setting. It notes which ones are asked for. */
-final class GivenValues {
+final class GivenValues implements SettingValues {
     private final Faults faults;
     private final Map<String, Given> values = new LinkedHashMap<>();
     private final List<EffectiveConfiguration.Line> lines = new ArrayList<>();
@@ -144,10 +144,8 @@ final class GivenValues {
                 && (StrayCharacter.is(text.charAt(0)) || StrayCharacter.is(text.charAt(text.length() - 1)));
     }
 
-    /**
-     * Returns the value in force, and notes it for {@code config show}. Empty if none is given and the setting has no default.
-     */
-    <T> Optional<T> value(Setting<T> setting, String... names) {
+    @Override
+    public <T> Optional<T> value(Setting<T> setting, String... names) {
         String key = setting.key(names);
         Given one = values.get(key);
         String text = setting.byDefault();
@@ -163,37 +161,28 @@ final class GivenValues {
         return setting.type().parse(text);
     }
 
-    <T> T required(Setting<T> setting, String... names) {
-        return value(setting, names)
-                .orElseThrow(() -> new IllegalStateException(setting.pattern() + " has a default that it refuses"));
+    @Override
+    public void fault(String key, String message) {
+        faults.add(originOf(key), message);
     }
 
-    <T> @Nullable T orNull(Setting<T> setting, String... names) {
-        return value(setting, names).orElse(null);
-    }
-
-    void missing(String key, String group) {
-        if (!faulty.contains(key)) {
-            faults.add(originOf(group), key + " is missing");
-        }
-    }
-
-    /** Returns whether the configuration mentions the key or anything below it. */
-    boolean isGiven(String group) {
+    @Override
+    public boolean isGiven(String group) {
         return !originOf(group).equals(SettingOrigin.BY_DEFAULT);
     }
 
-    /** Returns whether the value itself was wrong. This has then been reported already. */
-    boolean isFaulty(String key) {
+    @Override
+    public boolean isFaulty(String key) {
         return faulty.contains(key);
     }
 
-    SortedSet<String> providers() {
+    @Override
+    public SortedSet<String> providers() {
         return providers;
     }
 
     /** Returns the place where the key, or anything below it, is mentioned first. */
-    SettingOrigin originOf(String group) {
+    private SettingOrigin originOf(String group) {
         for (Given one : values.values()) {
             if (one.key().equals(group) || one.key().startsWith(group + ".")) {
                 return one.origin();
@@ -202,19 +191,23 @@ final class GivenValues {
         return SettingOrigin.BY_DEFAULT;
     }
 
-    SortedSet<String> clusters() {
+    @Override
+    public SortedSet<String> clusters() {
         return clusters;
     }
 
-    SortedSet<String> repositories() {
+    @Override
+    public SortedSet<String> repositories() {
         return repositories;
     }
 
-    int recipients() {
+    @Override
+    public int recipients() {
         return recipients;
     }
 
-    Set<String> keys() {
+    @Override
+    public Set<String> keys() {
         return values.keySet();
     }
 

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.config.reading;
 
 import io.tidemark.pipeline.config.NearestWord;
+import io.tidemark.pipeline.config.Settings;
 import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 /**
  * Reads the configuration from its file, the environment and the command line, and explains what is wrong with it.
  * Start with {@link io.tidemark.pipeline.config.reading.ConfigurationReader}.
- * Flow: YAML, environment, options -> Given (a value and its origin) -> ConfigurationBuilder -> the records of package config.
+ * Flow: YAML, environment, options -> Given (a value and its origin) -> GivenValues -> the records of package config.
  * Never stops at the first fault: {@code Faults} collects all of them for the user.
  */
 @NullMarked

@@ -7,7 +7,8 @@ import io.tidemark.kmip.message.ResultReason;
 import io.tidemark.kmip.message.ResultReason.Meaning;
 import io.tidemark.kmip.ttlv.MalformedMessage;
 import io.tidemark.pipeline.config.KeyProviderSettings;
-import io.tidemark.pipeline.config.declaration.KeyServerSettings;
+import io.tidemark.pipeline.config.KeySettings;
+import io.tidemark.pipeline.config.KmipServerSettings;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.hint.ShownCommand;
@@ -33,8 +34,8 @@ public final class KmipFailure {
             return failure.hint();
         }
         String setting = settings.ofPgTde()
-                ? KeyServerSettings.TDE_KMIP_CIPHER.key("0")
-                : KeyServerSettings.KMIP_CIPHER.key(settings.name(), "0");
+                ? KeySettings.TDE_KMIP_CIPHER.key("0")
+                : KmipServerSettings.CIPHER.key(settings.name(), "0");
         return settings.ciphers().isEmpty()
                 ? "if the server is PyKMIP with an RSA certificate, give it an EC certificate. For another server, name a cipher"
                         + " suite that it has: --set " + setting

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.engine.operation.saved;
 
 import io.tidemark.pipeline.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.config.CronExpression;
+import io.tidemark.pipeline.config.Settings;
 import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import java.time.Duration;
 import java.time.ZoneId;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.config;
+package io.tidemark.pipeline.config.declaration;
 
 /**
  * The rules for names of clusters, repositories, providers and nodes. Such a name works in every file system and as part of an

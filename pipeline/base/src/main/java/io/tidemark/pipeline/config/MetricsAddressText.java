@@ -1,10 +1,11 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.MetricsAddress;
+import io.tidemark.pipeline.config.declaration.Choice;
+import io.tidemark.pipeline.config.declaration.SettingType;
 import java.util.Optional;
 
 /** An address to listen on, or {@code off}. */
-public record MetricsAddressText() implements SettingType<MetricsAddress> {
+record MetricsAddressText() implements SettingType<MetricsAddress> {
     @Override
     public Optional<MetricsAddress> parse(String text) {
         return MetricsAddress.parse(plain(text));

@@ -1,5 +1,6 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
+import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.host.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +13,12 @@ import java.util.Set;
  */
 public final class ConfigurationReference {
     private static final Set<Setting<?>> TO_FILL_IN = Set.of(
-            Settings.DATA_DIRECTORY,
-            Settings.CONNECTION,
-            Settings.DIRECTORY,
-            Settings.PROVIDER_FILE,
-            Settings.RECIPIENT_PROVIDER,
-            Settings.RECIPIENT_RECOVERY);
+            ClusterSettings.DATA_DIRECTORY,
+            ClusterSettings.CONNECTION,
+            RepositorySettings.DIRECTORY,
+            KeyProviderKind.KEY_FILE,
+            RecipientList.PROVIDER,
+            RecipientList.RECOVERY);
 
     private static final int WIDTH = 118;
     /** The settings of repositories in a bucket. */
@@ -26,10 +27,6 @@ public final class ConfigurationReference {
     private static final String AZURE = "repository.*.azure.";
     private static final String GOOGLE = "repository.*.gcs.";
     private static final String SFTP = "repository.*.sftp.";
-    /** The settings of key providers that are servers. */
-    private static final String VAULT = "keys.provider.*.vault.";
-
-    private static final String KMIP = "keys.provider.*.kmip.";
 
     private ConfigurationReference() {}
 
@@ -105,8 +102,8 @@ public final class ConfigurationReference {
             if (part.equals("*")) {
                 names.add(
                         names.isEmpty()
-                                ? name(setting.pattern(), cluster)
-                                : setting.equals(RehearsalSettings.CHECK) ? "roles" : "kms_provider");
+                                ? name(setting, cluster)
+                                : setting.equals(RehearsalRules.CHECK) ? "roles" : "kms_provider");
             } else if (part.equals("#")) {
                 names.add("0");
             }
@@ -115,7 +112,8 @@ public final class ConfigurationReference {
     }
 
     /** Returns the name that examples use where the user chooses one. */
-    private static String name(String pattern, String cluster) {
+    private static String name(Setting<?> setting, String cluster) {
+        String pattern = setting.pattern();
         return switch (Setting.split(pattern).get(0)) {
             case "cluster" -> cluster;
             case "repository" ->
@@ -124,7 +122,7 @@ public final class ConfigurationReference {
                         : pattern.startsWith(AZURE)
                                 ? "dublin"
                                 : pattern.startsWith(GOOGLE) ? "zurich" : pattern.startsWith(SFTP) ? "cellar" : "local";
-            default -> pattern.startsWith(VAULT) ? "vault" : pattern.startsWith(KMIP) ? "kms" : "box";
+            default -> KeyProviderKind.exampleFor(setting);
         };
     }
 
@@ -153,7 +151,7 @@ public final class ConfigurationReference {
                 }
             }
             if (item) {
-                boolean more = setting == Settings.RECIPIENT_KEY || setting == Settings.RECIPIENT_HOW;
+                boolean more = setting == RecipientList.KEY || setting == RecipientList.HOW;
                 comment(text, key.size() - (more ? 1 : 2), setting.documentation());
                 text.append("  ".repeat(key.size() - 2))
                         .append(more ? "  #" : "- ")

@@ -1,12 +1,10 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace.Bucket;
 import io.tidemark.pipeline.config.RepositoryPlace.BucketIdentity;
-import io.tidemark.pipeline.config.SecretReference;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;

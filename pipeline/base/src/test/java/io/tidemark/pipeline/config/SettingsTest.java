@@ -1,9 +1,8 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.config.NearestWord;
-import io.tidemark.pipeline.config.NodeName;
+import io.tidemark.pipeline.config.declaration.Setting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

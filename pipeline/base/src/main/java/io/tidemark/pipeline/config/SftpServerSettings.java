@@ -1,15 +1,20 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.KeyLikeText;
-import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
+import io.tidemark.pipeline.config.declaration.SettingType;
+import io.tidemark.pipeline.config.declaration.SettingValues;
+import io.tidemark.pipeline.config.declaration.WholeNumber;
+import io.tidemark.pipeline.config.declaration.Words;
+import io.tidemark.sinks.sftp.SftpSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
-/** Declares the settings {@code repository.*.sftp}. {@link BucketSettings} includes them. */
-public final class SftpServerSettings {
+/** Declares and reads the settings {@code repository.<name>.sftp}. */
+final class SftpServerSettings {
 
-    public static final Setting<String> HOST = new Setting<>(
+    static final Setting<String> HOST = new Setting<>(
             "repository.*.sftp.host",
             new Words(
                     "the name or the address of a host, without a user and a port",
@@ -20,7 +25,7 @@ public final class SftpServerSettings {
                     + " one of known-hosts and fingerprint must be set too. ~/.ssh/config is not read.",
             "backup.example.com");
 
-    public static final Setting<Integer> PORT = new Setting<>(
+    static final Setting<Integer> PORT = new Setting<>(
             "repository.*.sftp.port",
             new WholeNumber(1, 65_535, null),
             "22",
@@ -28,7 +33,7 @@ public final class SftpServerSettings {
             "The port of SSH.",
             "22");
 
-    public static final Setting<String> USER = new Setting<>(
+    static final Setting<String> USER = new Setting<>(
             "repository.*.sftp.user",
             new Words("the name of a user, without a password", "[A-Za-z0-9_][A-Za-z0-9._@$\\\\-]{0,127}"),
             null,
@@ -36,7 +41,7 @@ public final class SftpServerSettings {
             "The user who logs in, and who owns the files.",
             "backup");
 
-    public static final Setting<String> PATH = new Setting<>(
+    static final Setting<String> PATH = new Setting<>(
             "repository.*.sftp.path",
             new Words("an absolute path on the server", "/\\P{Cntrl}*"),
             null,
@@ -45,24 +50,24 @@ public final class SftpServerSettings {
                     + " cluster's own directory in it.",
             "/srv/tidemark");
 
-    public static final Setting<SecretReference> KEY = new Setting<>(
+    static final Setting<SecretReference> KEY = new Setting<>(
             "repository.*.sftp.key",
-            new SettingType.Secret(),
+            new SecretReference.Text(),
             null,
             Disclosure.NOT_IN_ERRORS,
             "Where the private key for the login is, as ssh-keygen writes it: Ed25519, ECDSA or RSA. It is read again for each new"
                     + " connection.",
             "file:/var/lib/postgresql/.ssh/id_ed25519");
 
-    public static final Setting<SecretReference> PASSPHRASE = new Setting<>(
+    static final Setting<SecretReference> PASSPHRASE = new Setting<>(
             "repository.*.sftp.passphrase",
-            new SettingType.Secret(),
+            new SecretReference.Text(),
             null,
             Disclosure.NOT_IN_ERRORS,
             "Where the key's passphrase is, if it has one.",
             "file:/etc/tidemark/ssh.passphrase");
 
-    public static final Setting<Path> KNOWN_HOSTS = new Setting<>(
+    static final Setting<Path> KNOWN_HOSTS = new Setting<>(
             "repository.*.sftp.known-hosts",
             new SettingType.AbsolutePath(),
             null,
@@ -70,7 +75,7 @@ public final class SftpServerSettings {
             "A file in OpenSSH's format that has the server's key. Tidemark never adds a key to it.",
             "/var/lib/postgresql/.ssh/known_hosts");
 
-    public static final Setting<String> FINGERPRINT = new Setting<>(
+    static final Setting<String> FINGERPRINT = new Setting<>(
             "repository.*.sftp.fingerprint",
             new Words("SHA256: and 43 characters, as ssh-keygen -l prints them", KeyLikeText.FINGERPRINT),
             null,
@@ -82,4 +87,33 @@ public final class SftpServerSettings {
     static final List<Setting<?>> ALL = List.of(HOST, PORT, USER, PATH, KEY, PASSPHRASE, KNOWN_HOSTS, FINGERPRINT);
 
     private SftpServerSettings() {}
+
+    static Optional<RepositoryPlace> read(SettingValues values, String name) {
+        String repository = "repository." + name;
+        String host = values.needed(HOST, repository, name);
+        String user = values.needed(USER, repository, name);
+        String path = values.needed(PATH, repository, name);
+        SecretReference key = values.needed(KEY, repository, name);
+        SecretReference passphrase = values.orNull(PASSPHRASE, name);
+        int port = values.required(PORT, name);
+        Path knownHosts = values.orNull(KNOWN_HOSTS, name);
+        String fingerprint = values.orNull(FINGERPRINT, name);
+        if (values.keys().contains(KNOWN_HOSTS.key(name)) == values.keys().contains(FINGERPRINT.key(name))) {
+            String group = repository + ".sftp";
+            values.fault(
+                    group,
+                    group
+                            + ": expected exactly one of known-hosts and fingerprint, because the host's key is always checked");
+        }
+        if (host == null
+                || user == null
+                || path == null
+                || key == null
+                || (knownHosts == null) == (fingerprint == null)) {
+            return Optional.empty();
+        }
+        String directory = path.replaceAll("/+", "/").replaceFirst("/$", "");
+        return Optional.of(new RepositoryPlace.Sftp(
+                new SftpSettings(host, port, user, directory, knownHosts, fingerprint), key, passphrase));
+    }
 }

@@ -1,9 +1,15 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.config.declaration.BucketName;
+import io.tidemark.pipeline.config.declaration.Choice;
+import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
+import io.tidemark.pipeline.config.declaration.SettingType;
+import io.tidemark.pipeline.config.declaration.SettingValues;
+import io.tidemark.sinks.s3.S3Settings;
 import io.tidemark.sinks.s3.S3Settings.Addressing;
 import io.tidemark.sinks.s3.S3Settings.Payer;
+import io.tidemark.sinks.s3.WriteOptions;
 import io.tidemark.sinks.s3.WriteOptions.Checksum;
 import io.tidemark.sinks.s3.WriteOptions.Condition;
 import io.tidemark.sinks.s3.WriteOptions.Encryption;
@@ -11,12 +17,12 @@ import io.tidemark.sinks.s3.WriteOptions.Lock;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** Declares the settings of a repository in a bucket, {@code repository.*.s3}. {@link Settings} includes them. */
+/** Declares and reads the settings of a repository in a bucket, {@code repository.<name>.s3}. */
 public final class BucketSettings {
-    public static final Setting<String> BUCKET = new Setting<>(
+    static final Setting<String> BUCKET = new Setting<>(
             "repository.*.s3.bucket",
             new BucketName(),
             null,
@@ -25,7 +31,7 @@ public final class BucketSettings {
                     + " and tests whether conditional writes work there.",
             "pg-backups");
 
-    public static final Setting<String> PREFIX = new Setting<>(
+    static final Setting<String> PREFIX = new Setting<>(
             "repository.*.s3.prefix",
             new SettingType.KeyPrefix(),
             null,
@@ -33,7 +39,7 @@ public final class BucketSettings {
             "The prefix of all keys in the bucket. The cluster's name follows as the next part of the key.",
             "prod/");
 
-    public static final Setting<String> REGION = new Setting<>(
+    static final Setting<String> REGION = new Setting<>(
             "repository.*.s3.region",
             new SettingType.Token("the name of a region"),
             null,
@@ -43,7 +49,7 @@ public final class BucketSettings {
                     + " AWS_REGION or the profile.",
             "eu-west-3");
 
-    public static final Setting<URI> ENDPOINT = new Setting<>(
+    static final Setting<URI> ENDPOINT = new Setting<>(
             "repository.*.s3.endpoint",
             new SettingType.Endpoint(),
             null,
@@ -52,7 +58,7 @@ public final class BucketSettings {
                     + " objects and their encrypted content.",
             "https://s3.example.com:9000");
 
-    public static final Setting<Addressing> ADDRESSING = new Setting<>(
+    static final Setting<Addressing> ADDRESSING = new Setting<>(
             "repository.*.s3.addressing",
             new Choice<>(List.of(
                     new Choice.Word<>("virtual-host", Addressing.VIRTUAL_HOST),
@@ -63,7 +69,7 @@ public final class BucketSettings {
                     + " endpoint is set, and `virtual-host` for Amazon.",
             "path");
 
-    public static final Setting<Path> TRUST = new Setting<>(
+    static final Setting<Path> TRUST = new Setting<>(
             "repository.*.s3.trust",
             new SettingType.AbsolutePath(),
             null,
@@ -72,9 +78,9 @@ public final class BucketSettings {
                     + " certificates that Java trusts. The host's name is always verified.",
             "/etc/tidemark/s3-authority.pem");
 
-    public static final Setting<SecretReference> ACCESS_KEY = new Setting<>(
+    static final Setting<SecretReference> ACCESS_KEY = new Setting<>(
             "repository.*.s3.access-key",
-            new SettingType.Secret(),
+            new SecretReference.Text(),
             null,
             Disclosure.NOT_IN_ERRORS,
             "Where the id of the access key is. It is read again before requests, so that a replaced file takes effect at once."
@@ -82,15 +88,15 @@ public final class BucketSettings {
                     + " profile, or the role of the container or instance.",
             "file:/etc/tidemark/s3.id");
 
-    public static final Setting<SecretReference> SECRET_KEY = new Setting<>(
+    static final Setting<SecretReference> SECRET_KEY = new Setting<>(
             "repository.*.s3.secret-key",
-            new SettingType.Secret(),
+            new SecretReference.Text(),
             null,
             Disclosure.NOT_IN_ERRORS,
             "Where the secret that belongs to access-key is.",
             "file:/etc/tidemark/s3.secret");
 
-    public static final Setting<String> PROFILE = new Setting<>(
+    static final Setting<String> PROFILE = new Setting<>(
             "repository.*.s3.profile",
             new SettingType.Token("the name of a profile"),
             null,
@@ -98,7 +104,7 @@ public final class BucketSettings {
             "Which profile of ~/.aws the default chain uses. It has no effect if access-key is set.",
             "backup");
 
-    public static final Setting<String> STORAGE_CLASS = new Setting<>(
+    static final Setting<String> STORAGE_CLASS = new Setting<>(
             "repository.*.s3.storage-class",
             new Choice<>(List.of(
                     word("STANDARD"),
@@ -115,7 +121,7 @@ public final class BucketSettings {
                     + " Streamed WAL and caches, which are soon deleted, get `STANDARD` in place of the class that is named here.",
             "STANDARD_IA");
 
-    public static final Setting<Encryption> ENCRYPTION = new Setting<>(
+    static final Setting<Encryption> ENCRYPTION = new Setting<>(
             "repository.*.s3.encryption",
             new Choice<>(List.of(
                     new Choice.Word<>("s3", new Encryption.S3Managed()),
@@ -126,7 +132,7 @@ public final class BucketSettings {
                     + " setting.",
             "kms");
 
-    public static final Setting<String> KMS_KEY = new Setting<>(
+    static final Setting<String> KMS_KEY = new Setting<>(
             "repository.*.s3.kms-key",
             new SettingType.Token("the id, ARN or alias of a key"),
             null,
@@ -134,7 +140,7 @@ public final class BucketSettings {
             "The key that `encryption: kms` uses. Without it, the account's default key.",
             "arn:aws:kms:eu-west-3:123456789012:key/1234abcd");
 
-    public static final Setting<Lock.Mode> LOCK_MODE = new Setting<>(
+    static final Setting<Lock.Mode> LOCK_MODE = new Setting<>(
             "repository.*.s3.object-lock.mode",
             new Choice<>(List.of(
                     new Choice.Word<>("governance", Lock.Mode.GOVERNANCE),
@@ -145,7 +151,7 @@ public final class BucketSettings {
                     + " can remove it. `compliance`: nobody can.",
             "governance");
 
-    public static final Setting<Duration> LOCK_RETENTION = new Setting<>(
+    static final Setting<Duration> LOCK_RETENTION = new Setting<>(
             "repository.*.s3.object-lock.retention",
             new SettingType.Time("1d", "36500d"),
             null,
@@ -154,7 +160,7 @@ public final class BucketSettings {
                     + " needs the object. The bucket must have Object Lock. Without it, the bucket's own rule.",
             "30d");
 
-    public static final Setting<Payer> REQUESTER_PAYS = new Setting<>(
+    static final Setting<Payer> REQUESTER_PAYS = new Setting<>(
             "repository.*.s3.requester-pays",
             new Choice<>(List.of(new Choice.Word<>("true", Payer.REQUESTER), new Choice.Word<>("false", Payer.OWNER))),
             "false",
@@ -162,7 +168,7 @@ public final class BucketSettings {
             "Whether this account pays for requests and traffic. A Requester Pays bucket requires it.",
             "false");
 
-    public static final Setting<Checksum> CHECKSUM = new Setting<>(
+    static final Setting<Checksum> CHECKSUM = new Setting<>(
             "repository.*.s3.checksum",
             new Choice<>(
                     List.of(new Choice.Word<>("crc32c", Checksum.CRC32C), new Choice.Word<>("none", Checksum.NONE))),
@@ -194,7 +200,7 @@ public final class BucketSettings {
                     + " that write at the same time. For a cluster with standbys, use conditional-writes instead.",
             "db1-main");
 
-    public static final Setting<Long> PART_SIZE = new Setting<>(
+    static final Setting<Long> PART_SIZE = new Setting<>(
             "repository.*.s3.part-size",
             new SettingType.Size("5MiB", "32MiB"),
             "8MiB",
@@ -204,7 +210,7 @@ public final class BucketSettings {
                     + " and in the daemon half of its memory.",
             "8MiB");
 
-    private static final List<Setting<?>> OF_S3 = List.of(
+    static final List<Setting<?>> ALL = List.of(
             BUCKET,
             PREFIX,
             REGION,
@@ -225,29 +231,91 @@ public final class BucketSettings {
             SINGLE_WRITER,
             PART_SIZE);
 
-    /** The settings of all kinds of repository that are reached over a network. */
-    public static final List<Setting<?>> ALL = all();
-
     /** The error for {@link #CHECKSUM} {@code none} together with {@link #LOCK_RETENTION}. */
-    public static final String LOCK_NEEDS_CHECKSUM =
+    private static final String LOCK_NEEDS_CHECKSUM =
             "none and object-lock.retention exclude each other, since S3 refuses to lock an object that"
                     + " comes without a checksum; take crc32c, or leave the lock to the bucket's own rule";
 
     private BucketSettings() {}
 
-    public static String noDirectoryBucket(String name) {
+    private static String noDirectoryBucket(String name) {
         return name + " is a directory bucket (S3 Express One Zone), which cannot be a repository: its listings are not"
                 + " sorted and take only prefixes that end with a slash; name a general purpose bucket";
     }
 
-    private static List<Setting<?>> all() {
-        List<Setting<?>> all = new ArrayList<>(OF_S3);
-        all.addAll(AzureAndGoogleSettings.ALL);
-        all.addAll(SftpServerSettings.ALL);
-        return List.copyOf(all);
-    }
-
     private static Choice.Word<String> word(String text) {
         return new Choice.Word<>(text, text);
+    }
+
+    static Optional<RepositoryPlace> read(SettingValues values, String name) {
+        Optional<String> bucket = values.value(BUCKET, name);
+        String prefix = values.value(PREFIX, name).orElse("");
+        String region = values.orNull(REGION, name);
+        URI endpoint = values.orNull(ENDPOINT, name);
+        Addressing addressing =
+                values.value(ADDRESSING, name).orElse(endpoint == null ? Addressing.VIRTUAL_HOST : Addressing.PATH);
+        Path trust = values.orNull(TRUST, name);
+        RepositoryPlace.BucketIdentity identity = identity(values, name);
+        String singleWriter = values.orNull(SINGLE_WRITER, name);
+        Condition condition = values.required(CONDITIONAL_WRITES, name);
+        if (singleWriter != null && condition == Condition.CLAIM) {
+            String key = SINGLE_WRITER.key(name);
+            values.fault(key, key + ": remove it, because conditional-writes: optional lets every node write");
+        }
+        WriteOptions write = write(values, name, singleWriter == null ? condition : Condition.SINGLE_WRITER);
+        Payer payer = values.required(REQUESTER_PAYS, name);
+        int partBytes = values.required(PART_SIZE, name).intValue();
+        if (bucket.isEmpty()) {
+            values.missing(BUCKET.key(name), "repository." + name);
+            return Optional.empty();
+        }
+        if (S3Settings.isDirectoryBucket(bucket.get())) {
+            String key = BUCKET.key(name);
+            values.fault(key, key + ": " + noDirectoryBucket(bucket.get()));
+            return Optional.empty();
+        }
+        return Optional.of(new RepositoryPlace.Bucket(
+                new S3Settings(bucket.get(), prefix, region, endpoint, addressing, trust, write, payer, partBytes),
+                identity,
+                singleWriter));
+    }
+
+    private static WriteOptions write(SettingValues values, String name, Condition condition) {
+        String storageClass = values.orNull(STORAGE_CLASS, name);
+        WriteOptions.Encryption encryption = values.orNull(ENCRYPTION, name);
+        String kmsKey = values.orNull(KMS_KEY, name);
+        if (encryption instanceof WriteOptions.Encryption.Kms) {
+            encryption = new WriteOptions.Encryption.Kms(kmsKey);
+        } else if (kmsKey != null) {
+            String key = KMS_KEY.key(name);
+            values.fault(key, key + ": is for encryption: kms only");
+        }
+        WriteOptions.Lock.Mode mode = values.required(LOCK_MODE, name);
+        WriteOptions.Lock lock = values.value(LOCK_RETENTION, name)
+                .map(retention -> new WriteOptions.Lock(mode, retention))
+                .orElse(null);
+        WriteOptions.Checksum checksum = values.required(CHECKSUM, name);
+        if (lock != null && checksum == WriteOptions.Checksum.NONE) {
+            String key = CHECKSUM.key(name);
+            values.fault(key, key + ": " + LOCK_NEEDS_CHECKSUM);
+        }
+        return new WriteOptions(storageClass, encryption, lock, checksum, condition);
+    }
+
+    private static RepositoryPlace.BucketIdentity identity(SettingValues values, String name) {
+        SecretReference accessKey = values.orNull(ACCESS_KEY, name);
+        SecretReference secretKey = values.orNull(SECRET_KEY, name);
+        String profile = values.orNull(PROFILE, name);
+        if (accessKey != null && secretKey != null) {
+            return new RepositoryPlace.BucketIdentity.KeyPair(accessKey, secretKey);
+        }
+        if (accessKey != null || secretKey != null) {
+            String there = (accessKey != null ? ACCESS_KEY : SECRET_KEY).key(name);
+            String other = (accessKey != null ? SECRET_KEY : ACCESS_KEY).key(name);
+            if (!values.isFaulty(other)) {
+                values.fault(there, there + ": " + other + " is missing");
+            }
+        }
+        return new RepositoryPlace.BucketIdentity.Chain(profile);
     }
 }

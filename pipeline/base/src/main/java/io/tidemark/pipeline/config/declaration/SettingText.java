@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.config;
+package io.tidemark.pipeline.config.declaration;
 
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.CronExpression;
+import io.tidemark.pipeline.config.declaration.SettingType;
 import java.util.Optional;
 
 /** The five time fields of a line in a crontab. */

@@ -1,9 +1,8 @@
-package io.tidemark.pipeline.config.declaration;
+package io.tidemark.pipeline.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.cloud.CloudSettings;
