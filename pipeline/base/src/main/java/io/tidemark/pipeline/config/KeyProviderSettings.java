@@ -11,12 +11,27 @@ import org.jspecify.annotations.Nullable;
 public sealed interface KeyProviderSettings {
     String name();
 
+    KeyProviderKind kind();
+
+    /** Returns where its keys are, as the end of a sentence: {@code in the key ring /etc/ring}. */
+    String place();
+
     /**
      * Keys in a file: Tidemark's own key file, or a key ring of pg_tde.
      *
      * @param file absolute; read it with {@link PrivateFile}, which refuses a file that others can read
      */
-    record FromFile(String name, Path file) implements KeyProviderSettings {}
+    record FromFile(String name, Path file) implements KeyProviderSettings {
+        @Override
+        public KeyProviderKind kind() {
+            return KeyProviderKind.FILE;
+        }
+
+        @Override
+        public String place() {
+            return "in the key ring " + file;
+        }
+    }
 
     /**
      * Keys in a KV store of Vault.
@@ -47,6 +62,16 @@ public sealed interface KeyProviderSettings {
                 @Nullable String namespace,
                 @Nullable Path trust) {
             this(name, address, mount, tokenFile, namespace, trust, null, List.of());
+        }
+
+        @Override
+        public KeyProviderKind kind() {
+            return KeyProviderKind.VAULT;
+        }
+
+        @Override
+        public String place() {
+            return "in Vault at " + address + ", mount " + mount;
         }
     }
 
@@ -105,6 +130,16 @@ public sealed interface KeyProviderSettings {
                     waits,
                     null,
                     /* ofPgTde= */ false);
+        }
+
+        @Override
+        public KeyProviderKind kind() {
+            return KeyProviderKind.KMIP;
+        }
+
+        @Override
+        public String place() {
+            return "at the KMIP server " + hosts.get(0);
         }
 
         public InKmip withHosts(List<KmipHost> others) {

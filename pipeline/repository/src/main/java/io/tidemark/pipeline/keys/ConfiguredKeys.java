@@ -17,7 +17,6 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.keys.kmip.KmipKeyProvider;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
@@ -25,7 +24,6 @@ import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
-import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -57,7 +55,7 @@ public final class ConfiguredKeys {
 
     /**
      * @param environment for passphrases, and for the directory where this host keeps its memory
-     * @param servers creates the providers that are servers, if there are any
+     * @param servers creates the providers
      */
     public ConfiguredKeys(
             KeySettings settings,
@@ -70,7 +68,9 @@ public final class ConfiguredKeys {
         this.random = random;
         this.files = files;
         this.servers = servers;
-        settings.providers().values().forEach(provider -> sources.put(provider.name(), source(provider, servers)));
+        settings.providers()
+                .values()
+                .forEach(provider -> sources.put(provider.name(), servers.source(provider, settings.cache())));
     }
 
     /** Returns the access to the cluster's sealing keysets, with every configured key. */
@@ -201,10 +201,9 @@ public final class ConfiguredKeys {
     /** Asks a provider for the state of a recipient's key. A key without a check value may not leave its server. */
     public Mono<KeyState> stateOf(String name, KeyReference key) {
         KeyProvider provider = provider(name);
-        if (key.check() == null
-                && key.uniqueIdentifier() != null
-                && source(name).creator() instanceof KmipKeyProvider kmip) {
-            return kmip.stateOf(key.uniqueIdentifier());
+        KeyWrapper server = source(name).wrapper();
+        if (key.check() == null && key.uniqueIdentifier() != null && server != null) {
+            return server.stateOf(key.uniqueIdentifier());
         }
         return provider.fetch(key).map(fetched -> {
             try (fetched) {
@@ -226,7 +225,7 @@ public final class ConfiguredKeys {
     private KeySource sourceOf(KeyProviderSettings provider) {
         return provider.equals(settings.providers().get(provider.name()))
                 ? source(provider.name())
-                : source(provider, servers);
+                : servers.source(provider, settings.cache());
     }
 
     /**
@@ -240,29 +239,18 @@ public final class ConfiguredKeys {
                 : provider(name);
     }
 
-    /** Returns the providers that are Vault servers, to ask them about themselves. */
-    public List<VaultKeyProvider> vaults() {
-        List<VaultKeyProvider> vaults = new ArrayList<>();
-        for (KeySource source : sources.values()) {
-            // The provider itself may be hidden behind a cache, but the creator never is.
-            if (source.creator() instanceof VaultKeyProvider vault) {
-                vaults.add(vault);
-            }
-        }
-        return vaults;
+    /** Returns the providers that are servers, to ask them about themselves. */
+    public KeyServers.Examined examined() {
+        return servers.examined(settings.providers().values());
     }
 
-    /** Lets the clients of KMIP servers get ready beside other work. Only the first call has an effect, and none if a key file may spare them. */
+    /** Lets the clients of key servers get ready beside other work. Only the first call has an effect, and none if a key file may spare them. */
     public void prepareServers() {
         if (prepared.getAndSet(true)
                 || sources.values().stream().anyMatch(source -> source.kind() == RecipientKind.FILE)) {
             return;
         }
-        for (KeySource source : sources.values()) {
-            if (source.creator() instanceof KmipKeyProvider kmip) {
-                kmip.prepare();
-            }
-        }
+        sources.values().forEach(source -> source.provider().uncached().prepare());
     }
 
     /** Files come first, because they are fast. The recovery key comes last. */
@@ -316,12 +304,6 @@ public final class ConfiguredKeys {
         return source;
     }
 
-    private KeySource source(KeyProviderSettings provider, KeyServers servers) {
-        return provider instanceof KeyProviderSettings.FromFile file
-                ? KeySource.file(file(file), file.file())
-                : servers.cached(provider, settings.cache());
-    }
-
     List<URI> tdeVaultNodes() {
         return settings.tdeVaultNodes();
     }
@@ -332,10 +314,6 @@ public final class ConfiguredKeys {
 
     KeyCacheSettings cache() {
         return settings.cache();
-    }
-
-    private KeyProvider file(KeyProviderSettings.FromFile settings) {
-        return new FileKeyProvider(settings.name(), settings.file(), files);
     }
 
     /** Returns {@code keys.memory}, or the directory for state of the XDG base directory specification. */

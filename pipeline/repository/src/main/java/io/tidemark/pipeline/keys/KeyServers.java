@@ -3,37 +3,37 @@ package io.tidemark.pipeline.keys;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.pipeline.config.KeyCacheSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.config.KeyProviderSettings.FromFile;
+import io.tidemark.pipeline.config.KeyProviderSettings.InKmip;
+import io.tidemark.pipeline.config.KeyProviderSettings.InVault;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.keys.cache.CacheBounds;
 import io.tidemark.pipeline.keys.cache.CachingKeyProvider;
 import io.tidemark.pipeline.keys.kmip.KmipClients;
 import io.tidemark.pipeline.keys.kmip.KmipKeyProvider;
+import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultPlace;
-import io.tidemark.pipeline.keys.vault.VaultReport;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Creates the providers that are servers. It is separate from {@link ConfiguredKeys}, so that archiving with key files does not
- * load classes for connections.
+ * Creates the provider of each kind, and owns what the servers share: connections, timers and caches. A kind's classes are loaded only when it
+ * is used, so archiving with key files loads none for connections.
  */
 public final class KeyServers implements AutoCloseable {
-    /** The time limit for a request to Vault, the same as in pg_tde. */
-    private static final Duration VAULT_DEADLINE = Duration.ofSeconds(10);
 
     /**
      * The highest number of keys that are kept for one server. A repository may name more, because anybody who can write there
@@ -86,31 +86,48 @@ public final class KeyServers implements AutoCloseable {
         this.clock = clock;
     }
 
-    private KeySource kmip(KeyProviderSettings.InKmip settings) {
-        KmipKeyProvider provider = new KmipKeyProvider(settings, kmipClients(), timers(), random, events.get());
-        return new KeySource(RecipientKind.KMIP, provider, provider, provider, provider);
+    /** Returns a provider. A server gets a cache in front, for as long as the settings say. */
+    synchronized KeySource source(KeyProviderSettings settings, KeyCacheSettings cache) {
+        return switch (settings.kind()) {
+            case FILE -> KeySource.file((FromFile) settings, files);
+            case VAULT -> {
+                VaultKeyProvider vault = vault((InVault) settings);
+                yield cached(new KeySource(RecipientKind.VAULT, vault, null, vault, vault), cache);
+            }
+            case KMIP -> {
+                KmipKeyProvider server =
+                        new KmipKeyProvider((InKmip) settings, kmipClients(), timers(), random, events.get());
+                yield cached(new KeySource(RecipientKind.KMIP, server, server, server, server), cache);
+            }
+        };
     }
 
-    private KeySource vault(KeyProviderSettings.InVault settings) {
-        VaultPlace place = new VaultPlace(
-                settings.address(),
-                settings.mount(),
-                settings.tokenFile(),
-                settings.namespace(),
-                settings.trust(),
-                VAULT_DEADLINE,
-                settings.dataDirectory(),
-                settings.nodes());
+    /** The servers whose certificates and tokens can expire. {@code check} and the daemon's metrics ask each of them. */
+    public record Examined(List<KmipService> kmip, List<VaultKeyProvider> vaults) {}
+
+    synchronized Examined examined(Collection<KeyProviderSettings> providers) {
+        Examined all = new Examined(new ArrayList<>(), new ArrayList<>());
+        for (KeyProviderSettings settings : providers) {
+            // As an expression, the switch must name each kind.
+            boolean unused = switch (settings.kind()) {
+                case FILE -> false;
+                case VAULT -> all.vaults().add(vault((InVault) settings));
+                case KMIP -> all.kmip().add(new KmipService((InKmip) settings, kmipClients(), files));
+            };
+        }
+        return all;
+    }
+
+    synchronized VaultKeyProvider vault(InVault settings) {
         ProxySettings through = proxy.get();
-        VaultKeyProvider provider = new VaultKeyProvider(
+        return new VaultKeyProvider(
                 settings.name(),
-                place,
+                VaultPlace.of(settings),
                 () -> loops.get().connecting(),
                 () -> through == null ? null : through.read(environment),
                 files,
                 timers(),
                 random);
-        return new KeySource(RecipientKind.VAULT, provider, null, provider, provider);
     }
 
     /**
@@ -119,12 +136,7 @@ public final class KeyServers implements AutoCloseable {
      */
     synchronized KeyProvider ofPgTde(KeyProviderSettings settings, KeyCacheSettings cache) {
         return ofPgTde.computeIfAbsent(
-                settings, unknown -> cached(settings, cache).provider());
-    }
-
-    /** Returns what a Vault server shows that pg_tde's own files name. */
-    synchronized Mono<VaultReport> examine(KeyProviderSettings.InVault settings) {
-        return ((VaultKeyProvider) vault(settings).provider()).examine();
+                settings, unknown -> source(settings, cache).provider());
     }
 
     /** Returns access to the KMIP servers themselves, for code that does not only fetch keys. */
@@ -147,11 +159,7 @@ public final class KeyServers implements AutoCloseable {
         return known;
     }
 
-    /** Returns the client of a KMIP or Vault server with a cache in front, for as long as the settings say. */
-    synchronized KeySource cached(KeyProviderSettings server, KeyCacheSettings settings) {
-        KeySource source = server instanceof KeyProviderSettings.InVault vault
-                ? vault(vault)
-                : kmip((KeyProviderSettings.InKmip) server);
+    private KeySource cached(KeySource source, KeyCacheSettings settings) {
         if (settings.isOff()) {
             return source;
         }

@@ -1,13 +1,15 @@
 package io.tidemark.pipeline.keys;
 
 import io.tidemark.crypto.keyset.RecipientKind;
+import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyRingFile;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * One configured provider, with everything that it can do.
@@ -24,8 +26,9 @@ record KeySource(
         @Nullable KeyCreator creator,
         PrincipalKeyStore store) {
 
-    static KeySource file(KeyProvider provider, Path file) {
-        return new KeySource(RecipientKind.FILE, provider, null, null, new KeyRingFile(file));
+    static KeySource file(KeyProviderSettings.FromFile settings, Scheduler files) {
+        KeyProvider provider = new FileKeyProvider(settings.name(), settings.file(), files);
+        return new KeySource(RecipientKind.FILE, provider, null, null, new KeyRingFile(settings.file()));
     }
 
     /** Returns the same source, but with another provider that fetches its keys. */

@@ -71,13 +71,10 @@ public final class ProviderCertificates {
 
     /** Emits at most one result for each role. A server that does not answer is left out. */
     public Flux<Found> of(ProviderFile.Provider provider) {
-        return Flux.defer(() -> {
-                    if (provider.options() instanceof ProviderFile.KmipOptions options) {
-                        return ofKmip(providers.kmip(provider, options));
-                    }
-                    return provider.options() instanceof ProviderFile.VaultOptions options
-                            ? ofVault(providers.vault(provider, options))
-                            : Flux.<Found>empty();
+        return Flux.<Found>defer(() -> switch (provider.options().type()) {
+                    case FILE -> Flux.empty();
+                    case VAULT_V2 -> ofVault(providers.vault(provider, (ProviderFile.VaultOptions) provider.options()));
+                    case KMIP -> ofKmip(providers.kmip(provider, (ProviderFile.KmipOptions) provider.options()));
                 })
                 // The settings cannot be used, which the attempt to fetch a key reports.
                 .onErrorComplete(KeysFailed.class);
@@ -94,7 +91,7 @@ public final class ProviderCertificates {
 
     private Flux<Found> ofVault(KeyProviderSettings.InVault vault) {
         Mono<List<CertificateFacts>> chain =
-                Mono.defer(() -> servers.examine(vault)).map(VaultReport::serverCertificates);
+                Mono.defer(() -> servers.vault(vault).examine()).map(VaultReport::serverCertificates);
         return ofServer(vault.name(), vault.address().toString(), chain, vault.trust());
     }
 

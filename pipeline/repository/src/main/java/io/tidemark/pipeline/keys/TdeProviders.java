@@ -69,7 +69,6 @@ public final class TdeProviders {
         if (ours != null) {
             return keys.providerOfServer(ours, dataDirectory);
         }
-        // There are exactly three kinds. Java 17 has no switch that could check this.
         if (provider.options() instanceof FileOptions options) {
             Path instead = standIns.keyring();
             return new FileKeyProvider(
@@ -80,12 +79,13 @@ public final class TdeProviders {
 
     /** Returns pg_tde's own record of a provider as settings of ours. */
     public KeyProviderSettings settings(ProviderFile.Provider provider) {
-        if (provider.options() instanceof FileOptions options) {
-            return new KeyProviderSettings.FromFile(provider.name(), path(provider, options.path()));
-        }
-        return provider.options() instanceof VaultOptions vault
-                ? vault(provider, vault)
-                : kmip(provider, (KmipOptions) provider.options());
+        ProviderFile.Options options = provider.options();
+        return switch (options.type()) {
+            case FILE ->
+                new KeyProviderSettings.FromFile(provider.name(), path(provider, ((FileOptions) options).path()));
+            case VAULT_V2 -> vault(provider, (VaultOptions) options);
+            case KMIP -> kmip(provider, (KmipOptions) options);
+        };
     }
 
     KeyProviderSettings.InVault vault(ProviderFile.Provider provider, VaultOptions options) {

@@ -88,7 +88,7 @@ class KeyCacheTest {
 
     @Test
     void vaults_whoseKeysAreCached_canStillBeExamined() {
-        assertThat(keys("5m").vaults())
+        assertThat(keys("5m").examined().vaults())
                 .singleElement()
                 .satisfies(one -> assertThat(one.name()).isEqualTo("vault"));
     }

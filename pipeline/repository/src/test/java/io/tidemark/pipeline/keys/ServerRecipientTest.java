@@ -268,6 +268,11 @@ class ServerRecipientTest {
     /** A server that keeps its key. Its result has the plain secret between IV and tag, which is enough here. */
     static final class WrappingServer implements KeyWrapper {
         @Override
+        public Mono<KeyState> stateOf(String id) {
+            return Mono.just(KeyState.ACTIVE);
+        }
+
+        @Override
         public String name() {
             return "kms";
         }

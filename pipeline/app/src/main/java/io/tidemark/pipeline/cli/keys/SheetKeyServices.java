@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The lines of the recovery sheet that name each KMS, and the files with which a host logs in there. No backup has those files. */
 final class SheetKeyServices {
-    private static final Pattern OF_A_SERVICE = Pattern.compile("keys\\.provider\\.[^.]+\\.(kmip|vault)\\..*");
+    /** A key file is one setting. Each kind of server has a group of them. */
+    private static final Pattern OF_A_SERVICE = Pattern.compile("keys\\.provider\\.[^.]+\\.[^.]+\\..*");
 
     private SheetKeyServices() {}
 
@@ -43,17 +44,21 @@ final class SheetKeyServices {
     }
 
     private static List<String> describe(ProviderFile.Options options) {
-        if (options instanceof ProviderFile.KmipOptions kmip) {
-            return withFiles(
-                    "KMIP server " + kmip.host() + ":" + kmip.port(),
-                    Stream.of(kmip.certPath(), kmip.keyPath(), kmip.caPath()));
-        }
-        if (options instanceof ProviderFile.VaultOptions vault) {
-            return withFiles(
-                    "Vault " + vault.url().replaceFirst("//[^/]*@", "//") + ", mount " + vault.mountPath(),
-                    Stream.of(vault.tokenPath(), vault.caPath()));
-        }
-        return withFiles("key ring", Stream.of(((ProviderFile.FileOptions) options).path()));
+        return switch (options.type()) {
+            case FILE -> withFiles("key ring", Stream.of(((ProviderFile.FileOptions) options).path()));
+            case VAULT_V2 -> {
+                var vault = (ProviderFile.VaultOptions) options;
+                yield withFiles(
+                        "Vault " + vault.url().replaceFirst("//[^/]*@", "//") + ", mount " + vault.mountPath(),
+                        Stream.of(vault.tokenPath(), vault.caPath()));
+            }
+            case KMIP -> {
+                var kmip = (ProviderFile.KmipOptions) options;
+                yield withFiles(
+                        "KMIP server " + kmip.host() + ":" + kmip.port(),
+                        Stream.of(kmip.certPath(), kmip.keyPath(), kmip.caPath()));
+            }
+        };
     }
 
     private static List<String> withFiles(String service, Stream<String> files) {

@@ -6,7 +6,6 @@ import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.metrics.Standing.Expiry;
 import io.tidemark.pipeline.engine.Site;
@@ -67,9 +66,7 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofKmip() {
-        return Flux.fromIterable(site.configuration().keys().providers().values())
-                .ofType(KeyProviderSettings.InKmip.class)
-                .map(site::kmip)
+        return Flux.fromIterable(site.keys().examined().kmip())
                 .transform(inTurn(
                         service -> Flux.concat(
                                 first(
@@ -105,7 +102,7 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofVault(BiFunction<VaultKeyProvider, VaultReport, Flux<Expiry>> expiring) {
-        return Flux.defer(() -> Flux.fromIterable(site.keys().vaults()))
+        return Flux.defer(() -> Flux.fromIterable(site.keys().examined().vaults()))
                 .transform(inTurn(
                         vault -> vault.examine()
                                 .flatMapMany(report -> expiring.apply(vault, report))

@@ -46,7 +46,6 @@ import io.tidemark.pipeline.check.store.LifecycleProbe;
 import io.tidemark.pipeline.check.store.StoreProbe;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Concern;
-import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RepositoryPlace;
@@ -55,6 +54,7 @@ import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.sheet.SheetOperation;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
@@ -110,10 +110,7 @@ public final class CheckOperation {
         List<RepositorySettings> settings = site.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
                 settings.stream().map(one -> repository(site, cluster, one)).toList();
-        List<KmipService> keyServices = site.configuration().keys().providers().values().stream()
-                .filter(KeyProviderSettings.InKmip.class::isInstance)
-                .map(kmip -> site.kmip((KeyProviderSettings.InKmip) kmip))
-                .toList();
+        KeyServers.Examined keyServers = site.keys().examined();
         ServerAccess access =
                 new ServerAccess(site.postgres(), () -> site.connection(cluster), site.files(), site.clock());
         CheckRun run = new CheckRun(access.state(), deadline, site.cpu());
@@ -127,7 +124,7 @@ public final class CheckOperation {
                         Concern.KEY_UNAVAILABLE,
                         "",
                         new KeysProbe(site.configuration().keys(), site.keys(), site.clock())));
-        addCertificates(run, keyServices);
+        addCertificates(run, keyServers);
         if (cluster.schedule().isSet()) {
             run.add("schedule", scheduled);
         }
@@ -136,7 +133,7 @@ public final class CheckOperation {
         if (site.configuration().notifications().hasReceiver()) {
             run.add("notifications", notifications);
         }
-        addServer(run, state, archiveCommand, keyServices);
+        addServer(run, state, archiveCommand, keyServers.kmip());
         addRepositories(run, state, repositories);
         if (cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
             run.add(
@@ -174,8 +171,8 @@ public final class CheckOperation {
         return left.compareTo(MARGIN) > 0 ? left : Duration.ofNanos(deadline.toNanos() / 2);
     }
 
-    private void addCertificates(CheckRun run, List<KmipService> keyServices) {
-        run.add("certificates", new CertificatesProbe(keyServices, site.keys().vaults(), site.clock()));
+    private void addCertificates(CheckRun run, KeyServers.Examined keyServers) {
+        run.add("certificates", new CertificatesProbe(keyServers.kmip(), keyServers.vaults(), site.clock()));
         run.add("certificates", new TdeCertificatesProbe(site.tdeCertificates(cluster), site.clock()));
     }
 

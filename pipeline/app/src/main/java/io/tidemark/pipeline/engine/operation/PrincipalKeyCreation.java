@@ -8,8 +8,6 @@ import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings.FromFile;
-import io.tidemark.pipeline.config.KeyProviderSettings.InKmip;
-import io.tidemark.pipeline.config.KeyProviderSettings.InVault;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
@@ -222,12 +220,6 @@ final class PrincipalKeyCreation {
     }
 
     private String place(Named key) {
-        KeyProviderSettings provider = settings.get(key.provider());
-        if (provider instanceof InKmip kmip) {
-            return "at the KMIP server " + kmip.hosts().get(0);
-        }
-        return provider instanceof InVault vault
-                ? "in Vault at " + vault.address() + ", mount " + vault.mount()
-                : "in the key ring " + ring(key).orElseThrow();
+        return requireNonNull(settings.get(key.provider())).place();
     }
 }

@@ -6,8 +6,8 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
+import io.tidemark.pipeline.keys.provider.KeyProvider.End.How;
 import io.tidemark.pipeline.keys.provider.KeyReference;
-import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.time.Duration;
@@ -31,11 +31,6 @@ public record KeyEnd(Use use, String provider, String key, Instant ends, How how
     public enum Use {
         REPOSITORY_KEY,
         PRINCIPAL_KEY
-    }
-
-    public enum How {
-        DELETED,
-        DEACTIVATED
     }
 
     /** Returns the dates of the repository keys. A key that cannot be asked for is left out: fetching it reports why. Blocks. */
@@ -70,10 +65,8 @@ public record KeyEnd(Use use, String provider, String key, Instant ends, How how
             return Stream.empty();
         }
         try {
-            KeyProvider provider = client.get().uncached();
-            How how = provider instanceof VaultKeyProvider ? How.DELETED : How.DEACTIVATED;
-            return awaitOptional(provider.endOf(key))
-                    .map(date -> new KeyEnd(use, name, String.valueOf(key.key()), date, how))
+            return awaitOptional(client.get().uncached().endOf(key))
+                    .map(end -> new KeyEnd(use, name, String.valueOf(key.key()), end.date(), end.how()))
                     .stream();
         } catch (TidemarkException failure) {
             if (failure.isTransient()) {
@@ -94,7 +87,11 @@ public record KeyEnd(Use use, String provider, String key, Instant ends, How how
     }
 
     public String warning() {
-        return (how == How.DELETED ? "Vault will delete " : "its server will deactivate ") + described() + " at "
+        return switch (how) {
+                    case DELETED -> "Vault will delete ";
+                    case DEACTIVATED -> "its server will deactivate ";
+                }
+                + described() + " at "
                 + ends.truncatedTo(ChronoUnit.SECONDS)
                 + (use == Use.REPOSITORY_KEY
                         ? ", which can stop archiving"
@@ -102,9 +99,11 @@ public record KeyEnd(Use use, String provider, String key, Instant ends, How how
     }
 
     public String hint() {
-        return (how == How.DELETED
-                        ? "set delete-version-after=0 for the key and its mount, and write the same key again as a new version"
-                        : "ask the key server's operator to move its Deactivation Date")
+        return switch (how) {
+                    case DELETED ->
+                        "set delete-version-after=0 for the key and its mount, and write the same key again as a new version";
+                    case DEACTIVATED -> "ask the key server's operator to move its Deactivation Date";
+                }
                 + (use == Use.REPOSITORY_KEY
                         ? "; or name another key in keys.recipients. Then run `tidemark keys rotate`"
                         : "; or rotate the principal key with pg_tde's functions");

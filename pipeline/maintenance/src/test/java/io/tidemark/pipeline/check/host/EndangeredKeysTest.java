@@ -178,8 +178,10 @@ final class EndangeredKeysTest {
     /** Gives out the keys of the test set, all with the same identifier on the key server. */
     private record AtServer(String id, Path ring, Instant ends) implements KeyProvider {
         @Override
-        public Mono<Instant> endOf(KeyReference reference) {
-            return Mono.justOrEmpty(ends).filter(any -> "basic-server-2".equals(reference.key()));
+        public Mono<End> endOf(KeyReference reference) {
+            return Mono.justOrEmpty(ends)
+                    .map(date -> new End(date, End.How.DEACTIVATED))
+                    .filter(any -> "basic-server-2".equals(reference.key()));
         }
 
         @Override

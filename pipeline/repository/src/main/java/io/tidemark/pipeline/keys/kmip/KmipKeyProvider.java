@@ -20,7 +20,6 @@ import io.tidemark.pipeline.keys.provider.KeyWrapper.Wrapped;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
@@ -73,6 +72,7 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
     }
 
     /** Sets up TLS in the background, which takes most of a second in a new process. Makes no connection. */
+    @Override
     public void prepare() {
         server.prepare();
     }
@@ -85,15 +85,16 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
 
     /** The date is the key's Deactivation Date. Of several keys with one name, none is asked. */
     @Override
-    public Mono<Instant> endOf(KeyReference reference) {
+    public Mono<End> endOf(KeyReference reference) {
         return told(
                 limit.on(ready(Mono.defer(() -> search.located(reference))
                         .filter(ids -> ids.size() == 1)
-                        .flatMap(ids -> reading.deactivation(ids.get(0))))),
+                        .flatMap(ids -> reading.deactivation(ids.get(0)))
+                        .map(date -> new End(date, End.How.DEACTIVATED)))),
                 reference);
     }
 
-    /** Asks for the state of the key with this identifier, without fetching it. */
+    @Override
     public Mono<KeyState> stateOf(String id) {
         return told(
                 limit.on(ready(Mono.defer(() -> reading.stateAtServer(KeySearch.identifier(id))))),

@@ -34,9 +34,22 @@ public interface KeyProvider {
      * Emits when the server will delete or deactivate a key; nothing if it has no such date. Only the {@link #uncached} provider knows it.
      * Fails as {@link #fetch} does.
      */
-    default Mono<Instant> endOf(KeyReference reference) {
+    default Mono<End> endOf(KeyReference reference) {
         return Mono.empty();
     }
+
+    /** When and how a server takes a key away. */
+    record End(Instant date, How how) {
+        public enum How {
+            /** By Vault's {@code delete_version_after}. */
+            DELETED,
+            /** By KMIP's Deactivation Date. */
+            DEACTIVATED
+        }
+    }
+
+    /** Begins, in the background, what the first request would have to wait for. Makes no connection. */
+    default void prepare() {}
 
     /** Returns the same provider without a cache, which would hide an outage. */
     default KeyProvider uncached() {

@@ -29,6 +29,9 @@ public interface KeyWrapper {
      */
     Mono<SecretBytes> unwrap(KeyReference key, byte[] wrapped, byte[] associatedData);
 
+    /** Asks for the state of the key with this identifier, without fetching it. */
+    Mono<KeyState> stateOf(String id);
+
     /** The result of {@link #wrap}. Not secret. */
     final class Wrapped {
         private final ProviderKey key;

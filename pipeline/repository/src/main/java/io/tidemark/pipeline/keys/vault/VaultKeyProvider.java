@@ -17,7 +17,6 @@ import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -93,13 +92,13 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
 
     /** The date comes from {@code delete_version_after}, which only a store of version 2 has. */
     @Override
-    public Mono<Instant> endOf(KeyReference reference) {
+    public Mono<End> endOf(KeyReference reference) {
         return Mono.fromCallable(() -> KeyPath.of(place.mount(), reference))
                 .flatMap(path -> session.ask(token -> VaultRequest.get(place, path, token), (answer, read, told) -> {
                     if (answer.status() != 200) {
                         throw refusals.of(answer, read, reference, told);
                     }
-                    return read.deletion();
+                    return read.deletion().map(date -> new End(date, End.How.DELETED));
                 }))
                 .flatMap(Mono::justOrEmpty)
                 .onErrorMap(KeysFailed.class, refusals::of);

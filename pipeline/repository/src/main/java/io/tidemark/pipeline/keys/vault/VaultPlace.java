@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys.vault;
 
+import io.tidemark.pipeline.config.KeyProviderSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -29,6 +30,9 @@ public record VaultPlace(
         Duration deadline,
         @Nullable Path dataDirectory,
         List<URI> nodes) {
+    /** The time limit for a request, the same as in pg_tde. */
+    private static final Duration DEADLINE = Duration.ofSeconds(10);
+
     public VaultPlace(
             URI address,
             String mount,
@@ -37,6 +41,18 @@ public record VaultPlace(
             @Nullable Path trust,
             Duration deadline) {
         this(address, mount, tokenFile, namespace, trust, deadline, null, List.of());
+    }
+
+    public static VaultPlace of(KeyProviderSettings.InVault settings) {
+        return new VaultPlace(
+                settings.address(),
+                settings.mount(),
+                settings.tokenFile(),
+                settings.namespace(),
+                settings.trust(),
+                DEADLINE,
+                settings.dataDirectory(),
+                settings.nodes());
     }
 
     /** Returns the same store at the node that a redirect names; empty unless that is one of the known nodes, over TLS. */

@@ -131,7 +131,8 @@ class KmipKeyProviderTest extends KeyProviderContract {
 
         kms.keys.deactivateAt(id, Instant.parse("2099-01-01T00:00:00Z"));
 
-        assertThat(provider().endOf(KEY).block()).isEqualTo("2099-01-01T00:00:00Z");
+        assertThat(provider().endOf(KEY).block())
+                .isEqualTo(new KeyProvider.End(Instant.parse("2099-01-01T00:00:00Z"), KeyProvider.End.How.DEACTIVATED));
     }
 
     @Override
