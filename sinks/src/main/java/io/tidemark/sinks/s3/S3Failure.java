@@ -213,7 +213,7 @@ final class S3Failure {
     private StoreException answered(Request asked, S3Exception answer) {
         String code = code(answer);
         String said = start(asked) + ": " + words(answer);
-        return switch (code) {
+        return switch (S3Hints.isWrongKeyAtGarage(code, said) ? "SignatureDoesNotMatch" : code) {
             case "NoSuchKey", "NoSuchVersion" -> new ObjectMissing(said, answer);
             case "NoSuchBucket", "InvalidBucketName" ->
                 new StoreUnsuitable(

@@ -18,9 +18,10 @@ final class S3Hints {
     /** @param there the region that the store has named; null if it has named none */
     String otherRegion(@Nullable String there, String ours) {
         return there == null
-                ? "the store may expect another region than " + ours + "; name it with the repository's s3.region"
+                ? "the store may expect another region than " + ours
+                        + "; name it with the repository's s3.region, or with --region of setup"
                 : "the bucket is in region " + there + ", but the configured region is " + ours
-                        + "; correct the repository's s3.region";
+                        + "; correct the repository's s3.region, or --region of setup";
     }
 
     /** Returns how to make an archived object readable again. */
@@ -65,5 +66,11 @@ final class S3Hints {
             return "does the bucket have Object Lock? object-lock.retention needs it; if it does not, remove that setting";
         }
         return "the store does not support this request or one of its headers";
+    }
+
+    /** Garage has the code of a missing right also for a wrong secret and for an unknown access key. */
+    static boolean isWrongKeyAtGarage(String code, String said) {
+        return code.equals("AccessDenied")
+                && (said.contains("Forbidden: Invalid signature") || said.contains("Forbidden: No such key"));
     }
 }

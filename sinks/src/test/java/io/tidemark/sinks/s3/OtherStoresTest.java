@@ -1,6 +1,7 @@
 package io.tidemark.sinks.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.Unpooled;
 import io.tidemark.sinks.AccessRefused;
@@ -61,6 +62,22 @@ final class OtherStoresTest {
     void strike() {
         scripted.close();
         assertThat(scripted.memory.free()).isEqualTo(PartPlan.GREATEST_PART);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Invalid signature, the same key",
+        "No such key: GK01, the same key",
+        "Operation is not allowed for this key., s3:PutObject on"
+    })
+    void garageDeniesAccessAlsoForAWrongKey_andTheHintTellsWhich(String message, String hint) {
+        S3Store store = playing(S3Fault.any()
+                .answersBody(
+                        403, "<Error><Code>AccessDenied</Code><Message>Forbidden: " + message + "</Message></Error>"));
+
+        assertThatThrownBy(() -> store.putIfAbsent(NAME, ObjectBody.of(SMALL)).block(PATIENCE))
+                .isInstanceOf(AccessRefused.class)
+                .hasMessageContaining(hint);
     }
 
     // Locks.

@@ -119,6 +119,7 @@ final class SigningRegionTest {
 
         assertThatThrownBy(() -> put(store))
                 .hasMessageContaining("s3.region")
+                .hasMessageContaining("--region")
                 .message()
                 .doesNotContain("unknown");
     }

@@ -13,10 +13,12 @@ import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.BucketSettings;
 import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.hint.ShownCommand;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ConditionTrial;
@@ -88,7 +90,19 @@ public record StoreProbe(
             try {
                 awaitDone(new ConditionTrial(repository.store()).run(ObjectNames.index(PLACE + hex(16))));
             } catch (StoreUnsuitable overwrites) {
-                wrong(report, Finding.text(overwrites));
+                if (overwrites.lacksConditionalWrites() && checked.place() instanceof RepositoryPlace.Bucket) {
+                    report.fail(
+                            FailureKind.STORE,
+                            checked + " has no conditional writes: " + Finding.text(overwrites),
+                            "run "
+                                    + ShownCommand.of(
+                                            "config",
+                                            "set",
+                                            BucketSettings.CONDITIONAL_WRITES.key(checked.name()) + "=optional")
+                                    + " on every node; docs/platforms/buckets.md says what that gives up");
+                } else {
+                    wrong(report, Finding.text(overwrites));
+                }
                 return;
             }
         }

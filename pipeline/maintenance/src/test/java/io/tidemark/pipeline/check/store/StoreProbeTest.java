@@ -6,7 +6,9 @@ import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectStore;
@@ -14,11 +16,13 @@ import io.tidemark.sinks.StoreFull;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
 import io.tidemark.sinks.testing.FaultyStore;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;
 
@@ -73,6 +77,26 @@ final class StoreProbeTest {
             assertThat(finding.text()).contains("overwrites");
         });
         assertThat(fixture.store.names()).noneMatch(name -> name.startsWith("index/check/"));
+    }
+
+    @Test
+    void aBucketThatOverwrites_getsTheSettingAsAHint() {
+        CheckedRepository local =
+                fixture.checked("a", Requirement.REQUIRED, new OverwritingStore(fixture, OverwritingStore.Which.ALL));
+        RepositoryPlace bucket = ConfigurationReader.read(
+                        null, List.of("repository.a.s3.bucket=b"), Map.of(), Path.of("/"))
+                .configuration()
+                .repositories(List.of())
+                .get(0)
+                .place();
+
+        assertThat(findings(
+                        CheckedRepository.of("a", Requirement.REQUIRED, bucket, local.root(), local.opening()),
+                        Mode.TRY,
+                        Fixture.CLOCK))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.hint())
+                        .contains("`tidemark config set repository.a.s3.conditional-writes=optional`"));
     }
 
     @Test
