@@ -21,7 +21,6 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<String> AZURE_ACCOUNT = new Setting<>(
             "repository.*.azure.account",
             new Spelled("[a-z0-9]{3,24}", "the name of a storage account: 3 to 24 lower-case letters and digits"),
-            null,
             Disclosure.OPEN,
             "A storage account of Azure as the repository. It must not have a hierarchical namespace. One of key, sas and identity"
                     + " must be set too.",
@@ -31,21 +30,18 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
             new Spelled(
                     "(?=.{3,63}$)[a-z0-9]+(-[a-z0-9]+)*",
                     "the name of a container: 3 to 63 lower-case letters, digits and hyphens"),
-            null,
             Disclosure.OPEN,
             "The container in that account. It must exist.",
             "tidemark");
     static final Setting<String> AZURE_PREFIX = new Setting<>(
             "repository.*.azure.prefix",
             new SettingType.KeyPrefix(),
-            null,
             Disclosure.OPEN,
             "The prefix of all names in the container. The cluster's name follows as the next part.",
             "prod/");
     static final Setting<URI> AZURE_ENDPOINT = new Setting<>(
             "repository.*.azure.endpoint",
             new SettingType.Endpoint(),
-            null,
             Disclosure.OPEN,
             "The address, if it is not that of Azure's public cloud. Unless the host's name begins with the account's name and a dot,"
                     + " requests name the account in the path, as Azurite expects.",
@@ -53,7 +49,6 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<Path> AZURE_TRUST = new Setting<>(
             "repository.*.azure.trust",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "Certificates in PEM. One of them must have signed the store's certificate; no others are trusted. Without it, the"
                     + " certificates that Java trusts.",
@@ -61,14 +56,12 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<SecretReference> AZURE_KEY = new Setting<>(
             "repository.*.azure.key",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the account's access key is. A replaced file takes effect within seconds.",
             "file:/etc/tidemark/azure.key");
     static final Setting<SecretReference> AZURE_SAS = new Setting<>(
             "repository.*.azure.sas",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where a shared access signature for the container is, with the permissions rcwdl. A replaced file takes effect within"
                     + " seconds.",
@@ -76,7 +69,6 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<String> AZURE_IDENTITY = new Setting<>(
             "repository.*.azure.identity",
             words("workload", "managed"),
-            null,
             Disclosure.OPEN,
             "An identity of the platform instead of a secret: `workload` for Workload ID on Kubernetes, `managed` for the managed"
                     + " identity of a virtual machine.",
@@ -84,14 +76,12 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<String> AZURE_CLIENT_ID = new Setting<>(
             "repository.*.azure.client-id",
             new SettingType.Token("the client ID of an identity"),
-            null,
             Disclosure.OPEN,
             "Which identity is used. Without it, the one that AZURE_CLIENT_ID names (`workload`), or the machine's own (`managed`).",
             "00001111-aaaa-2222-bbbb-3333cccc4444");
     static final Setting<String> AZURE_TIER = new Setting<>(
             "repository.*.azure.access-tier",
             words("Hot", "Cool", "Cold"),
-            null,
             Disclosure.OPEN,
             "How Azure keeps and bills objects. `Archive` is not allowed, because reading from it takes hours. Without it, the"
                     + " account's default. Streamed WAL and caches, which are soon deleted, get `Hot` in place of the tier that is named here.",
@@ -107,28 +97,24 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
             "repository.*.gcs.bucket",
             new Spelled(
                     "[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]", "the name of a bucket, without gs:// and without a slash"),
-            null,
             Disclosure.OPEN,
             "A bucket of Google Cloud Storage as the repository. It must exist. One of credentials and identity must be set too.",
             "pg-backups");
     static final Setting<String> GCS_PREFIX = new Setting<>(
             "repository.*.gcs.prefix",
             new SettingType.KeyPrefix(),
-            null,
             Disclosure.OPEN,
             "The prefix of all names in the bucket. The cluster's name follows as the next part.",
             "prod/");
     static final Setting<URI> GCS_ENDPOINT = new Setting<>(
             "repository.*.gcs.endpoint",
             new SettingType.Endpoint(),
-            null,
             Disclosure.OPEN,
             "The address, if it is not Google's public one: a regional or private endpoint, or an emulator.",
             "https://storage.europe-west9.rep.googleapis.com");
     static final Setting<Path> GCS_TRUST = new Setting<>(
             "repository.*.gcs.trust",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "Certificates in PEM. One of them must have signed the store's certificate; no others are trusted. Without it, the"
                     + " certificates that Java trusts.",
@@ -136,7 +122,6 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<SecretReference> GCS_CREDENTIALS = new Setting<>(
             "repository.*.gcs.credentials",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where Google's JSON credentials are: the key of a service account, or the configuration of workload identity federation. It"
                     + " is read again for each new access token.",
@@ -144,7 +129,6 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<String> GCS_IDENTITY = new Setting<>(
             "repository.*.gcs.identity",
             words("metadata", "none"),
-            null,
             Disclosure.OPEN,
             "Instead of credentials: `metadata` asks the metadata server, on Compute Engine and with Workload Identity on GKE. `none`"
                     + " sends no token, and is for emulators.",
@@ -152,7 +136,6 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
     static final Setting<String> GCS_CLASS = new Setting<>(
             "repository.*.gcs.storage-class",
             words("STANDARD", "NEARLINE", "COLDLINE", "ARCHIVE"),
-            null,
             Disclosure.OPEN,
             "How Google keeps and bills objects. All classes can be read at once. Without it, the bucket's default."
                     + " Streamed WAL and caches, which are soon deleted, get `STANDARD` in place of the class that is named here.",

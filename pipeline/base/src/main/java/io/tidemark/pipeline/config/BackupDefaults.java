@@ -29,8 +29,7 @@ public record BackupDefaults(
         int format) {
     public static final Setting<Checkpoint> CHECKPOINT = new Setting<>(
             "backup.checkpoint",
-            new Choice<>(List.of(
-                    new Choice.Word<>("spread", Checkpoint.SPREAD), new Choice.Word<>("fast", Checkpoint.FAST))),
+            Choice.of(Checkpoint.SPREAD, Checkpoint.FAST),
             "spread",
             Disclosure.OPEN,
             "How the server writes the checkpoint with which a backup begins. `spread` puts little load on its disks and takes minutes (see"
@@ -40,7 +39,6 @@ public record BackupDefaults(
     public static final Setting<Long> MAX_RATE = new Setting<>(
             "backup.max-rate",
             new SettingType.Rate("32KiB", "1GiB"),
-            null,
             Disclosure.OPEN,
             "The most that the server sends in one second, so that a backup does not slow down the server's users. Without it, the server"
                     + " sends as fast as the repositories can store.",
@@ -57,10 +55,7 @@ public record BackupDefaults(
 
     public static final Setting<Reading> READ = new Setting<>(
             "backup.read",
-            new Choice<>(List.of(
-                    new Choice.Word<>("auto", Reading.AUTO),
-                    new Choice.Word<>("files", Reading.FILES),
-                    new Choice.Word<>("connection", Reading.CONNECTION))),
+            Choice.of(Reading.AUTO, Reading.FILES, Reading.CONNECTION),
             "auto",
             Disclosure.OPEN,
             "Who reads the data of a running server. `files`: Tidemark reads the data directory with several workers, which is faster and"
@@ -70,8 +65,7 @@ public record BackupDefaults(
 
     public static final Setting<Changes> CHANGES = new Setting<>(
             "backup.changes",
-            new Choice<>(List.of(
-                    new Choice.Word<>("compare", Changes.COMPARE), new Choice.Word<>("summaries", Changes.SUMMARIES))),
+            Choice.of(Changes.COMPARE, Changes.SUMMARIES),
             "compare",
             Disclosure.OPEN,
             "How an incremental backup finds the pages that have changed. `compare`: it reads each file that was written, and compares all its pages."

@@ -25,7 +25,6 @@ public final class BucketSettings {
     static final Setting<String> BUCKET = new Setting<>(
             "repository.*.s3.bucket",
             new BucketName(),
-            null,
             Disclosure.OPEN,
             "A bucket of S3, or of a compatible store, as the repository. It must exist; `init` creates the cluster's root in it"
                     + " and tests whether conditional writes work there.",
@@ -34,7 +33,6 @@ public final class BucketSettings {
     static final Setting<String> PREFIX = new Setting<>(
             "repository.*.s3.prefix",
             new SettingType.KeyPrefix(),
-            null,
             Disclosure.OPEN,
             "The prefix of all keys in the bucket. The cluster's name follows as the next part of the key.",
             "prod/");
@@ -42,7 +40,6 @@ public final class BucketSettings {
     static final Setting<String> REGION = new Setting<>(
             "repository.*.s3.region",
             new SettingType.Token("the name of a region"),
-            null,
             Disclosure.OPEN,
             "The bucket's region. Without it, the region of the environment, the profile or the instance is used."
                     + " With an endpoint, us-east-1 is tried first; if the store refuses it, Tidemark takes the region that the store names, or else that of"
@@ -52,7 +49,6 @@ public final class BucketSettings {
     static final Setting<URI> ENDPOINT = new Setting<>(
             "repository.*.s3.endpoint",
             new SettingType.Endpoint(),
-            null,
             Disclosure.OPEN,
             "The address of a store that is not Amazon's. With http, anybody who listens on the network sees the names of"
                     + " objects and their encrypted content.",
@@ -60,10 +56,7 @@ public final class BucketSettings {
 
     static final Setting<Addressing> ADDRESSING = new Setting<>(
             "repository.*.s3.addressing",
-            new Choice<>(List.of(
-                    new Choice.Word<>("virtual-host", Addressing.VIRTUAL_HOST),
-                    new Choice.Word<>("path", Addressing.PATH))),
-            null,
+            Choice.of(Addressing.VIRTUAL_HOST, Addressing.PATH),
             Disclosure.OPEN,
             "Where a request names the bucket: `virtual-host` in the host's name, `path` in the path. Without it, `path` if"
                     + " endpoint is set, and `virtual-host` for Amazon.",
@@ -72,7 +65,6 @@ public final class BucketSettings {
     static final Setting<Path> TRUST = new Setting<>(
             "repository.*.s3.trust",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "Certificates in PEM. One of them must have signed the store's certificate; no others are trusted. Without it, the"
                     + " certificates that Java trusts. The host's name is always verified.",
@@ -81,7 +73,6 @@ public final class BucketSettings {
     static final Setting<SecretReference> ACCESS_KEY = new Setting<>(
             "repository.*.s3.access-key",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the id of the access key is. It is read again before requests, so that a replaced file takes effect at once."
                     + " Without access-key and secret-key, the default chain of the AWS SDK finds the credentials: environment, web identity,"
@@ -91,7 +82,6 @@ public final class BucketSettings {
     static final Setting<SecretReference> SECRET_KEY = new Setting<>(
             "repository.*.s3.secret-key",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the secret that belongs to access-key is.",
             "file:/etc/tidemark/s3.secret");
@@ -99,7 +89,6 @@ public final class BucketSettings {
     static final Setting<String> PROFILE = new Setting<>(
             "repository.*.s3.profile",
             new SettingType.Token("the name of a profile"),
-            null,
             Disclosure.OPEN,
             "Which profile of ~/.aws the default chain uses. It has no effect if access-key is set.",
             "backup");
@@ -113,7 +102,6 @@ public final class BucketSettings {
                     word("INTELLIGENT_TIERING"),
                     word("GLACIER_IR"),
                     word("REDUCED_REDUNDANCY"))),
-            null,
             Disclosure.OPEN,
             "How the store keeps and bills objects. Archive classes are not allowed: reading from them takes hours, so a restore"
                     + " could not begin. For the same reason the optional archive tiers of `INTELLIGENT_TIERING` (Archive Access, Deep"
@@ -126,7 +114,6 @@ public final class BucketSettings {
             new Choice<>(List.of(
                     new Choice.Word<>("s3", new Encryption.S3Managed()),
                     new Choice.Word<>("kms", new Encryption.Kms(null)))),
-            null,
             Disclosure.OPEN,
             "Encryption by the store, in addition to Tidemark's own: `s3` (SSE-S3) or `kms` (SSE-KMS). Without it, the bucket's own"
                     + " setting.",
@@ -135,16 +122,13 @@ public final class BucketSettings {
     static final Setting<String> KMS_KEY = new Setting<>(
             "repository.*.s3.kms-key",
             new SettingType.Token("the id, ARN or alias of a key"),
-            null,
             Disclosure.OPEN,
             "The key that `encryption: kms` uses. Without it, the account's default key.",
             "arn:aws:kms:eu-west-3:123456789012:key/1234abcd");
 
     static final Setting<Lock.Mode> LOCK_MODE = new Setting<>(
             "repository.*.s3.object-lock.mode",
-            new Choice<>(List.of(
-                    new Choice.Word<>("governance", Lock.Mode.GOVERNANCE),
-                    new Choice.Word<>("compliance", Lock.Mode.COMPLIANCE))),
+            Choice.of(Lock.Mode.GOVERNANCE, Lock.Mode.COMPLIANCE),
             "governance",
             Disclosure.OPEN,
             "How strong the lock of object-lock.retention is. `governance`: users with the permission s3:BypassGovernanceRetention"
@@ -154,7 +138,6 @@ public final class BucketSettings {
     static final Setting<Duration> LOCK_RETENTION = new Setting<>(
             "repository.*.s3.object-lock.retention",
             new SettingType.Time("1d", "36500d"),
-            null,
             Disclosure.OPEN,
             "How long each object is locked against deletion after it was written. The lock is renewed as long as a kept backup"
                     + " needs the object. The bucket must have Object Lock. Without it, the bucket's own rule.",
@@ -162,7 +145,7 @@ public final class BucketSettings {
 
     static final Setting<Payer> REQUESTER_PAYS = new Setting<>(
             "repository.*.s3.requester-pays",
-            new Choice<>(List.of(new Choice.Word<>("true", Payer.REQUESTER), new Choice.Word<>("false", Payer.OWNER))),
+            Choice.trueOrFalse(Payer.REQUESTER, Payer.OWNER),
             "false",
             Disclosure.OPEN,
             "Whether this account pays for requests and traffic. A Requester Pays bucket requires it.",
@@ -170,8 +153,7 @@ public final class BucketSettings {
 
     static final Setting<Checksum> CHECKSUM = new Setting<>(
             "repository.*.s3.checksum",
-            new Choice<>(
-                    List.of(new Choice.Word<>("crc32c", Checksum.CRC32C), new Choice.Word<>("none", Checksum.NONE))),
+            Choice.of(Checksum.CRC32C, Checksum.NONE),
             "crc32c",
             Disclosure.OPEN,
             "The checksum by which the store verifies objects and parts when it receives them. `none` is for stores that refuse the"
@@ -193,7 +175,6 @@ public final class BucketSettings {
     public static final Setting<String> SINGLE_WRITER = new Setting<>(
             "repository.*.s3.single-writer",
             new SettingType.NodeText(),
-            null,
             Disclosure.OPEN,
             "Only for a store without conditional writes, which `init` refuses otherwise: the name of the only node that will ever"
                     + " write there. Tidemark refuses to write from another node, but nothing protects against two processes of the same node"

@@ -26,7 +26,6 @@ public record CheckRules(
     static final Setting<String> SILENCE = new Setting<>(
             "cluster.*.check.silence.#",
             new SilencedName(),
-            null,
             Disclosure.OPEN,
             "Advice and warnings to leave out, by the name that `check` prints in brackets. Failures and most warnings cannot be silenced.",
             "plain-wal");
@@ -34,7 +33,6 @@ public record CheckRules(
     static final Setting<Duration> MAX_KEY_AGE = new Setting<>(
             "cluster.*.check.max-key-age",
             new SettingType.Time("1d", "3650d"),
-            null,
             Disclosure.OPEN,
             "How long pg_tde may use one principal key before `check` advises a rotation. Without it, keys may have any age.",
             "365d");
@@ -42,7 +40,6 @@ public record CheckRules(
     static final Setting<Duration> RPO = new Setting<>(
             "cluster.*.objectives.rpo",
             new SettingType.Time("1s", "365d"),
-            null,
             Disclosure.OPEN,
             "How old a commit may be that no required repository has yet. An idle server always meets it.",
             "5m");
@@ -50,7 +47,6 @@ public record CheckRules(
     static final Setting<Duration> RTO = new Setting<>(
             "cluster.*.objectives.rto",
             new SettingType.Time("1s", "365d"),
-            null,
             Disclosure.OPEN,
             "How long a restore of the latest state may take, judged by the last rehearsal and the WAL since the newest backup.",
             "2h");

@@ -43,7 +43,6 @@ public record ClusterSettings(
     static final Setting<Path> DATA_DIRECTORY = new Setting<>(
             "cluster.*.data-directory",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "The cluster's data directory on this host. Archiving and backups need it; a restore does not.",
             "/var/lib/postgresql/17/main");
@@ -51,7 +50,6 @@ public record ClusterSettings(
     static final Setting<String> ROOT = new Setting<>(
             "cluster.*.root",
             new SettingType.HexDigits(32),
-            null,
             Disclosure.OPEN,
             "The identifier that `init` printed as `root:`. With it, Tidemark accepts only a keyset that contains the cluster's first key."
                     + " So nobody who can write to the repository can replace the keyset with a forged one.",
@@ -60,7 +58,6 @@ public record ClusterSettings(
     static final Setting<String> NODE = new Setting<>(
             "cluster.*.node",
             new SettingType.NodeText(),
-            null,
             Disclosure.OPEN,
             "The name of this data directory among the servers of its replication group. Without it, the name is made of the host's name"
                     + " and a digest of the directory's real path.",
@@ -69,7 +66,6 @@ public record ClusterSettings(
     static final Setting<String> CONNECTION = new Setting<>(
             "cluster.*.connection",
             new SettingType.ConnectionText(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "How to reach the server: libpq's keywords or a URI. For everything that is left out, libpq's PG* variables and defaults apply,"
                     + " except that over TCP the default of sslmode is verify-full. Do not write a password here: put it into a password file"
@@ -88,7 +84,6 @@ public record ClusterSettings(
     static final Setting<Path> CONFIG_FILES = new Setting<>(
             "cluster.*.backup.config-files.#",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "A file or a directory on the server's host that each backup stores with the server's configuration, such as a TLS key. Without this setting, no private key and no key ring outside of the data directory is stored.",
             "/etc/ssl/private/db.key");

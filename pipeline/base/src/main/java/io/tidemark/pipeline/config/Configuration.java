@@ -35,7 +35,6 @@ public record Configuration(
     public static final Setting<String> DEFAULT_CLUSTER = new Setting<>(
             "default-cluster",
             new SettingType.NameText("a cluster"),
-            null,
             Disclosure.OPEN,
             "The cluster of commands without `--cluster`, if several are configured. `setup` sets it to the first one when it adds a second.",
             "prod");

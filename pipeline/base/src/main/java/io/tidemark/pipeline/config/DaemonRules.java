@@ -18,7 +18,7 @@ import java.util.List;
 public record DaemonRules(Start start, Duration idle, MetricsAddress metrics) {
     static final Setting<Start> START = new Setting<>(
             "daemon.start",
-            new Choice<>(List.of(new Choice.Word<>("auto", Start.AUTO), new Choice.Word<>("never", Start.NEVER))),
+            Choice.of(Start.AUTO, Start.NEVER),
             "auto",
             Disclosure.OPEN,
             "Whether archive-push and archive-get start a daemon in the background if none answers, so that the next segments take"

@@ -23,7 +23,6 @@ public enum KeyProviderKind {
     static final Setting<Path> KEY_FILE = new Setting<>(
             "keys.provider.*.file",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "A file with a key: 32 bytes, raw or as hex digits or in base64. Or a key ring of pg_tde, which may have many keys. The file must be readable only by its owner (and by its group, if it belongs to root).",
             "/etc/tidemark/box.key");

@@ -36,7 +36,6 @@ public record KeySettings(
     public static final Setting<String> TDE_KMIP_CIPHER = new Setting<>(
             "keys.tde.kmip.ciphers.#",
             new SettingType.CipherName(),
-            null,
             Disclosure.OPEN,
             "Cipher suites by their IANA names, for the KMIP servers that pg_tde's own providers name, in all clusters. Tidemark then offers them only these."
                     + " Without it, Netty's defaults.",
@@ -45,7 +44,6 @@ public record KeySettings(
     static final Setting<URI> TDE_VAULT_NODE = new Setting<>(
             "keys.tde.vault.nodes.#",
             new SettingType.TlsAddress(),
-            null,
             Disclosure.OPEN,
             "The addresses to which the Vault servers that pg_tde's own providers name may redirect, in all clusters. Their tokens are sent to no others.",
             "https://vault2.example.com:8200");
@@ -53,7 +51,6 @@ public record KeySettings(
     static final Setting<Path> RECOVERY_KEY = new Setting<>(
             "keys.recovery-key",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "The private recovery key, taken out of its safe. It decrypts the keyset if the repository keys"
                     + " are lost. Give it on the command line of a restore; it works only together with cluster.<name>.root.",
@@ -62,7 +59,6 @@ public record KeySettings(
     static final Setting<SecretReference> RECOVERY_PASSPHRASE = new Setting<>(
             "keys.recovery-passphrase",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the passphrase of keys.recovery-key is, if that file is encrypted.",
             "file:/run/safe/passphrase");
@@ -70,7 +66,6 @@ public record KeySettings(
     static final Setting<Path> MEMORY_DIRECTORY = new Setting<>(
             "keys.memory",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "A directory where this host remembers three things between commands: the newest generation of the keyset that"
                     + " it has used, so that nothing is encrypted with an older one if a repository is rolled back; the repositories"

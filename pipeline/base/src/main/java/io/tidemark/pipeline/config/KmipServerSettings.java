@@ -16,7 +16,6 @@ public final class KmipServerSettings {
     static final Setting<KmipHost> HOST = new Setting<>(
             "keys.provider.*.kmip.hosts.#",
             new SettingType.KmipServer(),
-            null,
             Disclosure.OPEN,
             "The address of a KMIP server. Further items name servers with the same keys, which are asked in this order if one does"
                     + " not answer. Without a port, 5696. The connection uses TLS 1.2 or 1.3; the server's certificate and name are always"
@@ -26,7 +25,6 @@ public final class KmipServerSettings {
     static final Setting<Path> CERTIFICATE = new Setting<>(
             "keys.provider.*.kmip.certificate",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Tidemark's own certificate, with its intermediate certificates: PEM, or PKCS#12 with the private key in it. For most"
                     + " servers its common name is the owner of the keys. The file is read again when it changes.",
@@ -35,7 +33,6 @@ public final class KmipServerSettings {
     static final Setting<Path> KEY = new Setting<>(
             "keys.provider.*.kmip.key",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "The private key of that certificate, if it is not in the same file: PEM (PKCS#8, PKCS#1 or SEC1). The file with the private key must be readable only by its owner (and by its group, if it belongs to root).",
             "/etc/tidemark/kms-client.key");
@@ -43,7 +40,6 @@ public final class KmipServerSettings {
     static final Setting<SecretReference> PASSWORD = new Setting<>(
             "keys.provider.*.kmip.password",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the password of the private key or of the PKCS#12 file is, if it is encrypted.",
             "file:/etc/tidemark/kms-client.password");
@@ -51,7 +47,6 @@ public final class KmipServerSettings {
     static final Setting<Path> TRUST = new Setting<>(
             "keys.provider.*.kmip.trust",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "Certificates in PEM or PKCS#12. One of them must have signed the server's certificate; no others are trusted.",
             "/etc/tidemark/kms-authority.pem");
@@ -59,7 +54,6 @@ public final class KmipServerSettings {
     static final Setting<String> SERVER_NAME = new Setting<>(
             "keys.provider.*.kmip.server-name",
             new SettingType.Token("the name in the server's certificate"),
-            null,
             Disclosure.OPEN,
             "The name in the server's certificate, if it is not the host's name. Without it, the host's name.",
             "appliance.example.com");
@@ -67,7 +61,6 @@ public final class KmipServerSettings {
     public static final Setting<String> CIPHER = new Setting<>(
             "keys.provider.*.kmip.ciphers.#",
             new SettingType.CipherName(),
-            null,
             Disclosure.OPEN,
             "Cipher suites by their IANA names, for a server that supports none of the default ones."
                     + " Tidemark then offers only these. Without it, Netty's defaults.",

@@ -44,7 +44,6 @@ public record Limits(
     static final Setting<Long> UPLOAD = new Setting<>(
             "limits.upload",
             new SettingType.Rate("64KiB", "1TiB"),
-            null,
             Disclosure.OPEN,
             "The most that one process sends to all its repositories together in one second. An archive-push that no daemon serves"
                     + " is a process of its own. Without it, there is no limit.",
@@ -53,7 +52,6 @@ public record Limits(
     static final Setting<Long> DOWNLOAD = new Setting<>(
             "limits.download",
             new SettingType.Rate("64KiB", "1TiB"),
-            null,
             Disclosure.OPEN,
             "The most that one process reads from all its repositories together in one second. Without it, there is no limit.",
             "100MiB");

@@ -24,7 +24,6 @@ public record NotifyRules(
     static final Setting<SecretReference> WEBHOOK = new Setting<>(
             "notify.webhook",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the URL is to which the service posts a message when a problem begins, once a day while it lasts, and when it ends. Slack and"
                     + " Mattermost show these messages. The URL is a secret, so it cannot be written here. See [Notifications](../operate/notifications.md).",
@@ -33,7 +32,6 @@ public record NotifyRules(
     static final Setting<Path> PROGRAM = new Setting<>(
             "notify.program",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "A program that the service runs for the same messages, without a shell. Its arguments are the state and the subject, and its standard input is the text.",
             "/etc/tidemark/notify");
@@ -41,7 +39,6 @@ public record NotifyRules(
     static final Setting<SecretReference> HEARTBEAT = new Setting<>(
             "notify.heartbeat",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the URL is that the service calls with GET after each good scheduled backup. A monitor that misses the call notices a dead host.",
             "file:/etc/tidemark/heartbeat.url");
@@ -49,7 +46,6 @@ public record NotifyRules(
     static final Setting<Path> TRUST = new Setting<>(
             "notify.trust",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "A file with the certificates (PEM) of the authorities that have signed those of the two URLs. Without it, those that Java trusts.",
             "/etc/ssl/certs/ca-certificates.crt");

@@ -23,7 +23,6 @@ public record ProxySettings(
     public static final Setting<URI> URL = new Setting<>(
             "proxy.url",
             new ProxyAddress(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "The HTTP proxy for S3, Azure, Google Cloud, their token services, Vault and notifications. KMIP, PostgreSQL and the credential"
                     + " endpoints of instances and containers never use it. With it, variables such as `HTTPS_PROXY` have no effect. See [Proxies](../platforms/proxies.md).",
@@ -32,7 +31,6 @@ public record ProxySettings(
     public static final Setting<String> USER = new Setting<>(
             "proxy.user",
             new ProxyUser(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "The user name, if the proxy asks for a login with the scheme Basic.",
             "backup");
@@ -40,7 +38,6 @@ public record ProxySettings(
     public static final Setting<SecretReference> PASSWORD = new Setting<>(
             "proxy.password",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the password of proxy.user is.",
             "file:/etc/tidemark/proxy.password");
@@ -48,7 +45,6 @@ public record ProxySettings(
     public static final Setting<String> EXCEPT = new Setting<>(
             "proxy.except.#",
             new Hosts(),
-            null,
             Disclosure.OPEN,
             "Hosts that are reached without the proxy, as in `NO_PROXY`. A domain includes all names below it. A network matches only hosts that are"
                     + " written as addresses.",

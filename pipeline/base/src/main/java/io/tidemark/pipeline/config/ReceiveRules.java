@@ -21,8 +21,7 @@ public record ReceiveRules(
         Runner runner, @Nullable String connection, String slot, Commits commits, Duration interval) {
     static final Setting<Runner> IN_DAEMON = new Setting<>(
             "cluster.*.receive.in-daemon",
-            new Choice<>(
-                    List.of(new Choice.Word<>("true", Runner.SERVICE), new Choice.Word<>("false", Runner.COMMAND))),
+            Choice.trueOrFalse(Runner.SERVICE, Runner.COMMAND),
             "false",
             Disclosure.OPEN,
             "Whether the service, `tidemark daemon`, streams the cluster's WAL as `tidemark receive` does. A daemon that a command has started in the background never does.",
@@ -31,7 +30,6 @@ public record ReceiveRules(
     static final Setting<String> CONNECTION = new Setting<>(
             "cluster.*.receive.connection",
             new SettingType.ConnectionText(),
-            null,
             Disclosure.OPEN,
             "Where WAL is streamed from, if that is not the cluster's connection. Name all hosts that may become the primary.",
             "host=db1,db2 user=tidemark");
@@ -46,7 +44,7 @@ public record ReceiveRules(
 
     static final Setting<Commits> SYNCHRONOUS = new Setting<>(
             "cluster.*.receive.synchronous",
-            new Choice<>(List.of(new Choice.Word<>("true", Commits.WAIT), new Choice.Word<>("false", Commits.GO_ON))),
+            Choice.trueOrFalse(Commits.WAIT, Commits.GO_ON),
             "false",
             Disclosure.OPEN,
             "Whether the receiver is a synchronous standby, which stores WAL at once. `check` then fails unless commits wait for it.",

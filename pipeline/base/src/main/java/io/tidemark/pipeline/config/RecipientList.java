@@ -17,7 +17,6 @@ final class RecipientList {
     static final Setting<String> PROVIDER = new Setting<>(
             "keys.recipients.#.provider",
             new SettingType.NameText("a provider under keys.provider"),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "A key that can decrypt the repository's keyset, by its provider. If the provider has several keys, `key` says which one.",
             "box");
@@ -25,7 +24,6 @@ final class RecipientList {
     static final Setting<String> KEY = new Setting<>(
             "keys.recipients.#.key",
             new SettingType.KeyName(),
-            null,
             Disclosure.OPEN,
             "The name of the key at that provider. Needed for Vault and KMIP, and for a key ring with several keys. Use a key that belongs"
                     + " to Tidemark, never one of pg_tde's: `init --create-keys` creates it.",
@@ -33,7 +31,7 @@ final class RecipientList {
 
     static final Setting<How> HOW = new Setting<>(
             "keys.recipients.#.how",
-            new Choice<>(List.of(new Choice.Word<>("get", How.GET), new Choice.Word<>("encrypt", How.ENCRYPT))),
+            Choice.of(How.GET, How.ENCRYPT),
             "get",
             Disclosure.OPEN,
             "How a key on a KMIP server is used. `get`: Tidemark fetches the key and encrypts the keyset itself. `encrypt`: the key never"
@@ -43,7 +41,6 @@ final class RecipientList {
     static final Setting<Path> RECOVERY = new Setting<>(
             "keys.recipients.#.recovery",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "The public recovery key. The private key is kept in a safe. `keys recovery-key` creates the pair.",
             "/etc/tidemark/recovery.key.pub");

@@ -36,7 +36,6 @@ public record RehearsalRules(
     static final Setting<Path> DIRECTORY = new Setting<>(
             "cluster.*.rehearse.directory",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "Where `rehearse` and `extract` make their scratch directory. It needs room for the whole cluster. Without it, /var/tmp.",
             "/srv/scratch");
@@ -44,7 +43,6 @@ public record RehearsalRules(
     static final Setting<Path> PROGRAMS = new Setting<>(
             "cluster.*.rehearse.pg-bin",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "The directory of PostgreSQL's programs, for `rehearse`, `extract` and `restore --start`. Without it, Tidemark takes those"
                     + " that the cluster runs with, or looks in the usual places.",
@@ -53,7 +51,6 @@ public record RehearsalRules(
     static final Setting<String> ROLE = new Setting<>(
             "cluster.*.rehearse.role",
             new Words("the name of a role", ".+"),
-            null,
             Disclosure.OPEN,
             "A role that can log in to the scratch server. Needed only if the cluster has none that is named as in its connection,"
                     + " postgres, or as the user of the operating system.",
@@ -62,17 +59,13 @@ public record RehearsalRules(
     static final Setting<String> SERVER_SETTING = new Setting<>(
             "cluster.*.rehearse.server-settings.#",
             new Words("NAME=VALUE", "[A-Za-z_][A-Za-z0-9_.]*=.*"),
-            null,
             Disclosure.OPEN,
             "Settings of the scratch server, which override the cluster's own. It has 256 MB of shared_buffers unless they say otherwise.",
             "shared_buffers=4GB");
 
     static final Setting<Depth> AMCHECK = new Setting<>(
             "cluster.*.rehearse.amcheck",
-            new Choice<>(List.of(
-                    new Choice.Word<>("full", Depth.FULL),
-                    new Choice.Word<>("quick", Depth.QUICK),
-                    new Choice.Word<>("off", Depth.OFF))),
+            Choice.of(Depth.FULL, Depth.QUICK, Depth.OFF),
             "full",
             Disclosure.OPEN,
             "How a rehearsal checks tables and B-tree indexes. `quick`: each by itself. `full`: also whether each row is in its indexes,"
@@ -90,7 +83,6 @@ public record RehearsalRules(
     static final Setting<String> REPOSITORY = new Setting<>(
             "cluster.*.rehearse.repositories.#",
             new SettingType.NameText("a repository"),
-            null,
             Disclosure.OPEN,
             "The repositories that scheduled rehearsals restore from. Each takes the one that was rehearsed longest ago. Without it, all.",
             "local");
@@ -98,7 +90,6 @@ public record RehearsalRules(
     static final Setting<String> CHECK = new Setting<>(
             "cluster.*.rehearse.sql.*",
             new Words("a query", "(?s).*\\S.*"),
-            null,
             Disclosure.OPEN,
             "A query that each rehearsal runs read-only. It must return one row whose first column is true. It runs in the database"
                     + " postgres, unless it begins with the name of another one and a colon. The last part of the setting is the name of the check.",

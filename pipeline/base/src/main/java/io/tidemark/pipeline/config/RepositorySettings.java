@@ -20,7 +20,6 @@ public record RepositorySettings(
     static final Setting<Path> DIRECTORY = new Setting<>(
             "repository.*.directory",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "A local directory as the repository. Its file system must have hard links, or a rename that replaces nothing;"
                     + " `init` creates the cluster's own"
@@ -29,8 +28,7 @@ public record RepositorySettings(
 
     static final Setting<Requirement> REQUIRED = new Setting<>(
             "repository.*.required",
-            new Choice<>(List.of(
-                    new Choice.Word<>("true", Requirement.REQUIRED), new Choice.Word<>("false", Requirement.OPTIONAL))),
+            Choice.trueOrFalse(Requirement.REQUIRED, Requirement.OPTIONAL),
             "true",
             Disclosure.OPEN,
             "Whether archiving succeeds only after the file is stored durably in this repository too. A repository that is not required may"

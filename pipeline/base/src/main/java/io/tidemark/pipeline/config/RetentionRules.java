@@ -54,7 +54,6 @@ public record RetentionRules(
     static final Setting<Duration> WITHIN = new Setting<>(
             "cluster.*.retention.keep-within",
             new SettingType.Time("1h", "36500d"),
-            null,
             Disclosure.OPEN,
             "Keeps all backups that were taken within this time before the newest one.",
             "14d");
@@ -62,7 +61,6 @@ public record RetentionRules(
     static final Setting<Duration> WINDOW = new Setting<>(
             "cluster.*.retention.window",
             new SettingType.Time("0s", "36500d"),
-            null,
             Disclosure.OPEN,
             "How far back every moment can be recovered. The WAL of this time is kept, and the backup from which its recovery"
                     + " begins. If no keep-… rule is set, all backups of this time are kept too. Without a window, all WAL since the oldest"
@@ -142,7 +140,6 @@ public record RetentionRules(
         return new Setting<>(
                 "repository.*." + name,
                 rule.type(),
-                null,
                 Disclosure.OPEN,
                 "As cluster.<name>." + name
                         + ", for all clusters in this repository. If a repository has any rule of its"
@@ -154,7 +151,6 @@ public record RetentionRules(
         return new Setting<>(
                 "cluster.*.retention." + name,
                 new WholeNumber(1, 100_000, null),
-                null,
                 Disclosure.OPEN,
                 documentation,
                 example);

@@ -30,7 +30,6 @@ public record ScheduleRules(
     static final Setting<CronExpression> NORMAL = new Setting<>(
             "cluster.*.backup.schedule",
             new CronText(),
-            null,
             Disclosure.OPEN,
             "When the service takes a backup, written as in a crontab, in cluster.<name>.time-zone. If backups were missed, the"
                     + " service takes one as soon as it runs again. Without a schedule the service takes none: run `tidemark backup` yourself"
@@ -40,7 +39,6 @@ public record ScheduleRules(
     static final Setting<CronExpression> FULL = new Setting<>(
             "cluster.*.backup.full-schedule",
             new CronText(),
-            null,
             Disclosure.OPEN,
             "When the service takes a full backup, which does not build on an earlier one. If both schedules are due, only the full"
                     + " backup is taken.",
@@ -57,8 +55,7 @@ public record ScheduleRules(
 
     static final Setting<Preferred> PREFERRED = new Setting<>(
             "cluster.*.backup.prefer",
-            new Choice<>(
-                    List.of(new Choice.Word<>("any", Preferred.ANY), new Choice.Word<>("standby", Preferred.STANDBY))),
+            Choice.of(Preferred.ANY, Preferred.STANDBY),
             "any",
             Disclosure.OPEN,
             "Which service takes the backup if several servers of one cluster run the service. `any`: the first one that starts."
@@ -68,7 +65,6 @@ public record ScheduleRules(
     static final Setting<Duration> MAX_AGE = new Setting<>(
             "cluster.*.backup.max-age",
             new SettingType.Time("1h", "3650d"),
-            null,
             Disclosure.OPEN,
             "How old the newest good backup may be before `check` warns. Without it, `check` warns 12 hours after a scheduled"
                     + " backup should have begun; without a schedule it warns after 36 hours.",
@@ -77,7 +73,6 @@ public record ScheduleRules(
     static final Setting<CronExpression> REHEARSE = new Setting<>(
             "cluster.*.rehearse.schedule",
             new CronText(),
-            null,
             Disclosure.OPEN,
             "When the service rehearses a restore to the end of the archived WAL, written as in a crontab, in cluster.<name>.time-zone."
                     + " Without a schedule it runs no rehearsals.",
@@ -86,7 +81,6 @@ public record ScheduleRules(
     static final Setting<CronExpression> VERIFY = new Setting<>(
             "cluster.*.verify.schedule",
             new CronText(),
-            null,
             Disclosure.OPEN,
             "When the service runs `tidemark verify`, which reads back all that the kept backups and their WAL need, in every repository. An interrupted run resumes where it stopped.",
             "0 4 * * 0");

@@ -19,7 +19,6 @@ final class SftpServerSettings {
             new Words(
                     "the name or the address of a host, without a user and a port",
                     "[A-Za-z0-9_][A-Za-z0-9._-]{0,252}|[0-9A-Fa-f]*(:[0-9A-Fa-f.]*){2,7}"),
-            null,
             Disclosure.OPEN,
             "An SFTP server as the repository. It must be OpenSSH, or have its extensions for hard links and fsync. user, path, key, and"
                     + " one of known-hosts and fingerprint must be set too. ~/.ssh/config is not read.",
@@ -36,7 +35,6 @@ final class SftpServerSettings {
     static final Setting<String> USER = new Setting<>(
             "repository.*.sftp.user",
             new Words("the name of a user, without a password", "[A-Za-z0-9_][A-Za-z0-9._@$\\\\-]{0,127}"),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "The user who logs in, and who owns the files.",
             "backup");
@@ -44,7 +42,6 @@ final class SftpServerSettings {
     static final Setting<String> PATH = new Setting<>(
             "repository.*.sftp.path",
             new Words("an absolute path on the server", "/\\P{Cntrl}*"),
-            null,
             Disclosure.OPEN,
             "The directory on the server, as `sftp` shows it: in a chroot, without the chroot's own path. `init` creates the"
                     + " cluster's own directory in it.",
@@ -53,7 +50,6 @@ final class SftpServerSettings {
     static final Setting<SecretReference> KEY = new Setting<>(
             "repository.*.sftp.key",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the private key for the login is, as ssh-keygen writes it: Ed25519, ECDSA or RSA. It is read again for each new"
                     + " connection.",
@@ -62,7 +58,6 @@ final class SftpServerSettings {
     static final Setting<SecretReference> PASSPHRASE = new Setting<>(
             "repository.*.sftp.passphrase",
             new SecretReference.Text(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "Where the key's passphrase is, if it has one.",
             "file:/etc/tidemark/ssh.passphrase");
@@ -70,7 +65,6 @@ final class SftpServerSettings {
     static final Setting<Path> KNOWN_HOSTS = new Setting<>(
             "repository.*.sftp.known-hosts",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "A file in OpenSSH's format that has the server's key. Tidemark never adds a key to it.",
             "/var/lib/postgresql/.ssh/known_hosts");
@@ -78,7 +72,6 @@ final class SftpServerSettings {
     static final Setting<String> FINGERPRINT = new Setting<>(
             "repository.*.sftp.fingerprint",
             new Words("SHA256: and 43 characters, as ssh-keygen -l prints them", KeyLikeText.FINGERPRINT),
-            null,
             Disclosure.OPEN,
             "Instead of known-hosts: the fingerprint of the server's key, as `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` prints"
                     + " it there.",

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 public record TdeSettings(State state, SortedMap<String, String> providers, InternalKeys internalKeys) {
     static final Setting<State> STATE = new Setting<>(
             "cluster.*.tde.state",
-            new Choice<>(List.of(new Choice.Word<>("auto", State.AUTO), new Choice.Word<>("off", State.OFF))),
+            Choice.of(State.AUTO, State.OFF),
             "auto",
             Disclosure.OPEN,
             "Whether Tidemark looks for pg_tde in the data directory. `auto`: if the directory contains pg_tde's keys,"
@@ -29,7 +29,6 @@ public record TdeSettings(State state, SortedMap<String, String> providers, Inte
     static final Setting<String> PROVIDER = new Setting<>(
             "cluster.*.tde.providers.*",
             new SettingType.NameText("a provider"),
-            null,
             Disclosure.OPEN,
             "The provider under `keys.provider` that Tidemark uses in place of a key provider of pg_tde. The last part of the setting is"
                     + " the provider's name in pg_tde. Needed only if pg_tde's own settings do not work for Tidemark: the server has another address"
@@ -39,8 +38,7 @@ public record TdeSettings(State state, SortedMap<String, String> providers, Inte
 
     static final Setting<InternalKeys> INTERNAL_KEYS = new Setting<>(
             "cluster.*.tde.keep-internal-keys",
-            new Choice<>(List.of(
-                    new Choice.Word<>("true", InternalKeys.KEPT), new Choice.Word<>("false", InternalKeys.LEFT_OUT))),
+            Choice.trueOrFalse(InternalKeys.KEPT, InternalKeys.LEFT_OUT),
             "true",
             Disclosure.OPEN,
             "Whether the repository also stores pg_tde's internal keys, encrypted. `true`: a restore can give each relation its old key even"

@@ -15,7 +15,6 @@ final class VaultSettings {
     static final Setting<URI> ADDRESS = new Setting<>(
             "keys.provider.*.vault.address",
             new SettingType.ServerAddress(),
-            null,
             Disclosure.OPEN,
             "The address of a server with Vault or OpenBao. Keys are in a KV store there, as pg_tde uses it; version 2 of the store"
                     + " is recommended. The server's certificate and name are always verified, and redirects are followed only to vault.nodes. http is"
@@ -25,7 +24,6 @@ final class VaultSettings {
     static final Setting<URI> NODE = new Setting<>(
             "keys.provider.*.vault.nodes.#",
             new SettingType.TlsAddress(),
-            null,
             Disclosure.OPEN,
             "The addresses to which a standby Vault may redirect, as each node has it in api_addr. The token is sent to no others.",
             "https://vault2.example.com:8200");
@@ -41,7 +39,6 @@ final class VaultSettings {
     static final Setting<Path> TOKEN_FILE = new Setting<>(
             "keys.provider.*.vault.token-file",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.NOT_IN_ERRORS,
             "A file whose first word is the token. It is read again for each request, so that a token that an agent renews takes"
                     + " effect at once. The token's policy needs `read` on <mount>/data/<key>, and `create` for `init --create-keys`. The file must be readable only by its owner.",
@@ -50,7 +47,6 @@ final class VaultSettings {
     static final Setting<String> NAMESPACE = new Setting<>(
             "keys.provider.*.vault.namespace",
             new SettingType.Token("the name of a namespace"),
-            null,
             Disclosure.OPEN,
             "Vault's namespace that contains the mount. Without it, the root namespace.",
             "team-a/");
@@ -58,7 +54,6 @@ final class VaultSettings {
     static final Setting<Path> TRUST = new Setting<>(
             "keys.provider.*.vault.trust",
             new SettingType.AbsolutePath(),
-            null,
             Disclosure.OPEN,
             "Certificates in PEM. One of them must have signed the server's certificate; no others are trusted. Without it, the"
                     + " certificates that Java trusts.",

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config.declaration;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,6 +14,20 @@ public record Choice<T>(List<Word<T>> words) implements SettingType<T> {
     private static final List<String> NO = List.of("false", "off", "no", "never");
 
     public record Word<T>(String text, T value) {}
+
+    /** Makes a choice among constants, whose words are their names in lower case. */
+    @SafeVarargs
+    public static <E extends Enum<E>> Choice<E> of(E... constants) {
+        List<Word<E>> words = new ArrayList<>();
+        for (E constant : constants) {
+            words.add(new Word<>(constant.name().toLowerCase(Locale.ROOT).replace('_', '-'), constant));
+        }
+        return new Choice<>(List.copyOf(words));
+    }
+
+    public static <T> Choice<T> trueOrFalse(T ifTrue, T ifFalse) {
+        return new Choice<>(List.of(new Word<>("true", ifTrue), new Word<>("false", ifFalse)));
+    }
 
     @Override
     public Optional<T> parse(String text) {

@@ -7,7 +7,6 @@ public final class ScheduleSettings {
     public static final Setting<String> EXCLUDE = new Setting<>(
             "cluster.*.backup.exclude.#",
             new ExcludedPath(),
-            null,
             Disclosure.OPEN,
             "A file or a directory that backups leave out, relative to the data directory. A directory is restored empty. Paths that PostgreSQL or pg_tde needs are refused.",
             "log");

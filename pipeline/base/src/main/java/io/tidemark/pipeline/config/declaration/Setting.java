@@ -27,6 +27,11 @@ public record Setting<T>(
         NOT_IN_ERRORS
     }
 
+    /** Declares a setting without a default. */
+    public Setting(String pattern, SettingType<T> type, Disclosure disclosure, String documentation, String example) {
+        this(pattern, type, null, disclosure, documentation, example);
+    }
+
     /** Returns whether the key matches the pattern, part by part. */
     public static boolean fits(List<String> pattern, List<String> key) {
         if (key.size() != pattern.size()) {
