@@ -2,6 +2,7 @@ package io.tidemark.it.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.sinks.ConditionTrial;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;
 import java.time.Duration;
@@ -31,8 +32,12 @@ final class SeaweedFsContractTest extends ServerContract {
                         Stream.of("wal/2.history", "wal/2/a", "wal/3/a"),
                         IntStream.range(1000, 2050).mapToObj(number -> "wal/2x" + number))
                 .toList();
+        // A busy server answers some of the first puts with 500. The product repeats those too.
         Flux.fromIterable(all)
-                .flatMap(name -> store().putIfAbsent(ObjectName.of(name), ObjectBody.of(new byte[1])), 8)
+                .flatMap(
+                        name -> store().putIfAbsent(ObjectName.of(name), ObjectBody.of(new byte[1]))
+                                .retryWhen(ConditionTrial.WHILE_UNAVAILABLE),
+                        8)
                 .then()
                 .block(Duration.ofMinutes(3));
 
