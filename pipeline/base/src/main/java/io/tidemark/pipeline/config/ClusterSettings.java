@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.declaration.ScheduleSettings;
+import io.tidemark.pipeline.config.declaration.ExcludedPath;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
 import io.tidemark.pipeline.config.declaration.SettingType;
@@ -88,13 +88,20 @@ public record ClusterSettings(
             "A file or a directory on the server's host that each backup stores with the server's configuration, such as a TLS key. Without this setting, no private key and no key ring outside of the data directory is stored.",
             "/etc/ssl/private/db.key");
 
+    public static final Setting<String> EXCLUDE = new Setting<>(
+            "cluster.*.backup.exclude.#",
+            new ExcludedPath(),
+            Disclosure.OPEN,
+            "A file or a directory that backups leave out, relative to the data directory. A directory is restored empty. Paths that PostgreSQL or pg_tde needs are refused.",
+            "log");
+
     static final List<Setting<?>> ALL = Setting.all(
             List.of(DATA_DIRECTORY, ROOT, NODE, CONNECTION),
             TdeSettings.ALL,
             List.of(TIME_ZONE),
             byCommand(Setting.all(
                     ScheduleRules.ALL,
-                    List.of(CONFIG_FILES, ScheduleSettings.EXCLUDE),
+                    List.of(CONFIG_FILES, EXCLUDE),
                     RehearsalRules.ALL,
                     ReceiveRules.ALL,
                     CheckRules.ALL)),
@@ -155,7 +162,7 @@ public record ClusterSettings(
                 ReceiveRules.read(values, name),
                 CheckRules.read(values, name),
                 values.listed(CONFIG_FILES, name),
-                values.listed(ScheduleSettings.EXCLUDE, name));
+                values.listed(EXCLUDE, name));
     }
 
     /** The settings of one command must stand together in a configuration file. */

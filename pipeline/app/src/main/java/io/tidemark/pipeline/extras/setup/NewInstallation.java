@@ -4,11 +4,11 @@ import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.config.BackupDefaults;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.Settings;
 import io.tidemark.pipeline.config.declaration.Names;
-import io.tidemark.pipeline.config.declaration.ScheduleSettings;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.extras.migration.NewFile;
@@ -103,7 +103,7 @@ public final class NewInstallation {
             settings.put(own + "retention.window", WINDOW);
         }
         server.logDirectory()
-                .filter(logs -> ScheduleSettings.EXCLUDE.type().parse(logs).isPresent())
+                .filter(logs -> ClusterSettings.EXCLUDE.type().parse(logs).isPresent())
                 .ifPresent(logs -> settings.put(own + "backup.exclude.0", logs));
         return settings;
     }

@@ -9,7 +9,7 @@ import java.util.Set;
  * A path in the data directory that backups leave out. It is never one of the names that PostgreSQL, pg_tde, Patroni or Tidemark use there.
  * A backup also refuses paths that only this server needs, such as an included file.
  */
-record ExcludedPath() implements SettingType<String> {
+public record ExcludedPath() implements SettingType<String> {
     private static final Set<String> NEEDED = Set.of(
             "base",
             "global",

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.replace;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.config.declaration.ScheduleSettings;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -40,6 +40,6 @@ record ExcludedFiles(List<String> configured, ManifestSurvey backup) {
     private boolean looksExcluded(FilePath path) {
         return backup.directories().containsKey(path)
                 && backup.entriesIn(path) == 0
-                && ScheduleSettings.EXCLUDE.type().parse(path.toString()).isPresent();
+                && ClusterSettings.EXCLUDE.type().parse(path.toString()).isPresent();
     }
 }

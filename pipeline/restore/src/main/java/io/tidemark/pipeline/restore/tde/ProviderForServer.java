@@ -39,13 +39,11 @@ final class ProviderForServer {
         if (key.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES && !(ours instanceof InKmip)) {
             throw refused(ours, "the key's name is longer than " + NAME_BYTES + " bytes", "choose a shorter name");
         }
-        // there are exactly three kinds; the compiler could check this only in later versions of Java
-        if (ours instanceof FromFile file) {
-            return toCreate.contains(file.name()) && isEmpty(file)
-                    ? new FileOptions(file.file().toString())
-                    : ring(file);
-        }
-        return ours instanceof InVault vault ? vault(vault) : kmip((InKmip) ours, key);
+        return switch (ours.kind()) {
+            case FILE -> ring((FromFile) ours, toCreate);
+            case VAULT -> vault((InVault) ours);
+            case KMIP -> kmip((InKmip) ours, key);
+        };
     }
 
     /** Fails if pg_tde could not find a key of this name at one of its own providers. */
@@ -61,7 +59,10 @@ final class ProviderForServer {
         return Files.notExists(file.file()) || length(file) == 0;
     }
 
-    private static Options ring(FromFile file) {
+    private static Options ring(FromFile file, Set<String> toCreate) {
+        if (toCreate.contains(file.name()) && isEmpty(file)) {
+            return new FileOptions(file.file().toString());
+        }
         if (isEmpty(file)) {
             throw refused(
                     file,
