@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.runtime;
 
+import io.tidemark.pipeline.base.config.BucketSettings;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.ProxySettings;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
-import io.tidemark.pipeline.base.config.declaration.BucketSettings;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.StoreFailed;

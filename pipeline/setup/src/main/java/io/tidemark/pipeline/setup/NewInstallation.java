@@ -3,12 +3,13 @@ package io.tidemark.pipeline.setup;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.config.BackupDefaults;
+import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.Names;
-import io.tidemark.pipeline.base.config.declaration.ScheduleSettings;
+import io.tidemark.pipeline.base.config.ProxySettings;
+import io.tidemark.pipeline.base.config.Settings;
+import io.tidemark.pipeline.base.config.declaration.Names;
 import io.tidemark.pipeline.base.config.declaration.Setting;
-import io.tidemark.pipeline.base.config.declaration.Settings;
-import io.tidemark.pipeline.base.config.declaration.SiteSettings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
@@ -72,7 +73,7 @@ public final class NewInstallation {
                 && !draft.has("repository.s3.s3.profile")) {
             keys.takeBucketCredentials("s3", environment).forEach(this::set);
         }
-        if (!draft.has(SiteSettings.PROXY_URL.key()) && usesHttp(repository)) {
+        if (!draft.has(ProxySettings.URL.key()) && usesHttp(repository)) {
             ProxyVariables.in(environment).ifPresent(this::takeProxy);
         }
         if (repository.name().equals("sftp")) {
@@ -102,7 +103,7 @@ public final class NewInstallation {
             settings.put(own + "retention.window", WINDOW);
         }
         server.logDirectory()
-                .filter(logs -> ScheduleSettings.EXCLUDE.type().parse(logs).isPresent())
+                .filter(logs -> ClusterSettings.EXCLUDE.type().parse(logs).isPresent())
                 .ifPresent(logs -> settings.put(own + "backup.exclude.0", logs));
         return settings;
     }
@@ -136,8 +137,8 @@ public final class NewInstallation {
     private void takeProxy(ProxyVariables proxy) {
         proxy.settings().forEach(this::set);
         String password = proxy.password();
-        if (password != null && !draft.has(SiteSettings.PROXY_PASSWORD.key())) {
-            set(SiteSettings.PROXY_PASSWORD.key(), keys.take("proxy.password", password));
+        if (password != null && !draft.has(ProxySettings.PASSWORD.key())) {
+            set(ProxySettings.PASSWORD.key(), keys.take("proxy.password", password));
         }
     }
 
@@ -164,7 +165,7 @@ public final class NewInstallation {
 
     /** Lets incremental backups use the server's WAL summaries, unless {@code --set} has said otherwise. */
     public void useSummaries() {
-        set(Settings.BACKUP_CHANGES.key(), "summaries");
+        set(BackupDefaults.CHANGES.key(), "summaries");
     }
 
     public Path repositoryKey() {

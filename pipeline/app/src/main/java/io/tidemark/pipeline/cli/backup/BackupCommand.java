@@ -7,7 +7,6 @@ import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.source.OnlineBackup;
 import io.tidemark.pipeline.base.config.BackupDefaults;
 import io.tidemark.pipeline.base.config.declaration.Setting;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
@@ -265,15 +264,15 @@ public final class BackupCommand implements Verb {
     private OnlineBackup.Request asked(BackupDefaults configured) {
         Long rate = configured.maxRateBytes();
         if (maxRate != null) {
-            rate = option("--max-rate", Settings.BACKUP_MAX_RATE, maxRate);
+            rate = option("--max-rate", BackupDefaults.MAX_RATE, maxRate);
         }
         BackupDefaults asked = new BackupDefaults(
                 checkpoint == null
                         ? configured.checkpoint()
-                        : option("--checkpoint", Settings.BACKUP_CHECKPOINT, checkpoint),
+                        : option("--checkpoint", BackupDefaults.CHECKPOINT, checkpoint),
                 rate,
                 configured.archiveTimeout(),
-                read == null ? configured.reading() : option("--read", Settings.BACKUP_READ, read),
+                read == null ? configured.reading() : option("--read", BackupDefaults.READ, read),
                 configured.changes(),
                 configured.format());
         return BackupOperation.request(asked, timeline == null ? null : timeline(timeline));

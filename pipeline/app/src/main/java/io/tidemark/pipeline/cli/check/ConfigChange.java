@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.Settings;
 import io.tidemark.pipeline.base.config.declaration.Setting;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.UsageError;

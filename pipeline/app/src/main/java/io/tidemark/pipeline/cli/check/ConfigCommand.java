@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.base.config.ConfigurationReference;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.declaration.ConfigurationReference;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.cli.setup;
 
 import io.tidemark.pipeline.base.config.BackupDefaults;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
@@ -14,7 +13,7 @@ final class Summaries {
     /** The offer is a further answer to the last question. A new question would take the answers that a script types ahead. */
     static final String ANSWER = "summaries";
 
-    private static final String KEY = Settings.BACKUP_CHANGES.key();
+    private static final String KEY = BackupDefaults.CHANGES.key();
 
     private Summaries() {}
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.base.config;
 
+import io.tidemark.pipeline.base.config.declaration.SettingText;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;

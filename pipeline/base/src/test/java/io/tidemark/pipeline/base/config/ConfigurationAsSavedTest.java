@@ -2,8 +2,6 @@ package io.tidemark.pipeline.base.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.base.config.declaration.ConfigurationReference;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tidemark.pipeline.base.config.declaration.Setting;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;

@@ -5,10 +5,12 @@ import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.pipeline.base.config.BucketSettings;
 import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.failure.FailureKind;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -88,7 +90,19 @@ public record StoreProbe(
             try {
                 awaitDone(new ConditionTrial(repository.store()).run(ObjectNames.index(PLACE + hex(16))));
             } catch (StoreUnsuitable overwrites) {
-                wrong(report, Finding.text(overwrites));
+                if (overwrites.lacksConditionalWrites() && checked.place() instanceof RepositoryPlace.Bucket) {
+                    report.fail(
+                            FailureKind.STORE,
+                            checked + " has no conditional writes: " + Finding.text(overwrites),
+                            "run "
+                                    + ShownCommand.of(
+                                            "config",
+                                            "set",
+                                            BucketSettings.CONDITIONAL_WRITES.key(checked.name()) + "=optional")
+                                    + " on every node; docs/platforms/buckets.md says what that gives up");
+                } else {
+                    wrong(report, Finding.text(overwrites));
+                }
                 return;
             }
         }

@@ -2,7 +2,9 @@ package io.tidemark.pipeline.check.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.Requirement;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -15,11 +17,13 @@ import io.tidemark.sinks.StoreFull;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
 import io.tidemark.sinks.testing.FaultyStore;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;
 
@@ -75,6 +79,26 @@ final class StoreProbeTest {
             assertThat(finding.text()).contains("overwrites");
         });
         assertThat(fixture.store.names()).noneMatch(name -> name.startsWith("index/check/"));
+    }
+
+    @Test
+    void aBucketThatOverwrites_getsTheSettingAsAHint() {
+        CheckedRepository local =
+                fixture.checked("a", Requirement.REQUIRED, new OverwritingStore(fixture, OverwritingStore.Which.ALL));
+        RepositoryPlace bucket = ConfigurationReader.read(
+                        null, List.of("repository.a.s3.bucket=b"), Map.of(), Path.of("/"))
+                .configuration()
+                .repositories(List.of())
+                .get(0)
+                .place();
+
+        assertThat(findings(
+                        CheckedRepository.of("a", Requirement.REQUIRED, bucket, local.root(), local.opening()),
+                        Mode.TRY,
+                        RepositoryFixture.CLOCK))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.hint())
+                        .contains("`tidemark config set repository.a.s3.conditional-writes=optional`"));
     }
 
     @Test

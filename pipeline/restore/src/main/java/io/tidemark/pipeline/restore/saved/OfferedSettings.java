@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.saved;
 
 import io.tidemark.pipeline.base.config.CronExpression;
+import io.tidemark.pipeline.base.config.Settings;
 import io.tidemark.pipeline.base.config.declaration.Setting;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.repository.catalog.heads.SavedSettings;
 import java.time.Duration;

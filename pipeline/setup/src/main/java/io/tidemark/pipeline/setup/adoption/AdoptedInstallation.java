@@ -5,10 +5,11 @@ import static io.tidemark.pipeline.restore.saved.OfferedSettings.isIn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
+import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.SecretReference;
+import io.tidemark.pipeline.base.config.Settings;
 import io.tidemark.pipeline.base.config.declaration.Setting;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.base.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.base.failure.StoreFailed;
@@ -221,7 +222,7 @@ public final class AdoptedInstallation {
         Set<String> clusters = from.present().configuration().clusters().keySet();
         if (clusters.size() == 1 && !clusters.contains(from.cluster())) {
             settings.putIfAbsent(
-                    Settings.DEFAULT_CLUSTER.key(), clusters.iterator().next());
+                    Configuration.DEFAULT_CLUSTER.key(), clusters.iterator().next());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.base.config.declaration;
 
-import io.tidemark.pipeline.base.config.SettingText;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;

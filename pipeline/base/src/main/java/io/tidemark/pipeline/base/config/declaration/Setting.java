@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.base.config.declaration;
 
-import io.tidemark.pipeline.base.config.SettingText;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +25,11 @@ public record Setting<T>(
         OPEN,
         /** The value may be a secret: somebody may have written a key where the name of its file belongs. */
         NOT_IN_ERRORS
+    }
+
+    /** Declares a setting without a default. */
+    public Setting(String pattern, SettingType<T> type, Disclosure disclosure, String documentation, String example) {
+        this(pattern, type, null, disclosure, documentation, example);
     }
 
     /** Returns whether the key matches the pattern, part by part. */
@@ -73,5 +78,15 @@ public record Setting<T>(
 
     public static List<String> split(String key) {
         return SettingText.split(key, '.');
+    }
+
+    /** Joins lists of settings. */
+    @SafeVarargs
+    public static List<Setting<?>> all(List<? extends Setting<?>>... groups) {
+        List<Setting<?>> all = new ArrayList<>();
+        for (List<? extends Setting<?>> group : groups) {
+            all.addAll(group);
+        }
+        return List.copyOf(all);
     }
 }

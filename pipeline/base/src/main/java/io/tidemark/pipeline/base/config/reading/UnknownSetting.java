@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.base.config.reading;
 
 import io.tidemark.pipeline.base.config.NearestWord;
+import io.tidemark.pipeline.base.config.Settings;
 import io.tidemark.pipeline.base.config.declaration.Setting;
-import io.tidemark.pipeline.base.config.declaration.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

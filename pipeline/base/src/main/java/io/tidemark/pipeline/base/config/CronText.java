@@ -1,6 +1,6 @@
-package io.tidemark.pipeline.base.config.declaration;
+package io.tidemark.pipeline.base.config;
 
-import io.tidemark.pipeline.base.config.CronExpression;
+import io.tidemark.pipeline.base.config.declaration.SettingType;
 import java.util.Optional;
 
 /** The five time fields of a line in a crontab. */

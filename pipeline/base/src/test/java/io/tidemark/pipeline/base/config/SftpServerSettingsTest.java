@@ -1,9 +1,8 @@
-package io.tidemark.pipeline.base.config.declaration;
+package io.tidemark.pipeline.base.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import java.io.IOException;

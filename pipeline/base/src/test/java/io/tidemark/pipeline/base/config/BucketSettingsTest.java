@@ -1,12 +1,10 @@
-package io.tidemark.pipeline.base.config.declaration;
+package io.tidemark.pipeline.base.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.RepositoryPlace.Bucket;
 import io.tidemark.pipeline.base.config.RepositoryPlace.BucketIdentity;
-import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.base.config;
+package io.tidemark.pipeline.base.config.declaration;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
