@@ -84,7 +84,7 @@ final class StoreProbeTest {
     @Test
     void aBucketThatOverwrites_getsTheSettingAsAHint() {
         CheckedRepository local =
-                fixture.checked("a", Requirement.REQUIRED, new OverwritingStore(fixture, OverwritingStore.Which.ALL));
+                Checked.of(fixture, "a", Requirement.REQUIRED, new OverwritingStore(fixture, OverwritingStore.Which.ALL));
         RepositoryPlace bucket = ConfigurationReader.read(
                         null, List.of("repository.a.s3.bucket=b"), Map.of(), Path.of("/"))
                 .configuration()
