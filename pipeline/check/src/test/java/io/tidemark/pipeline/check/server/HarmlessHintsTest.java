@@ -75,7 +75,6 @@ final class HarmlessHintsTest {
             try (Stream<Path> files = Files.walk(root.resolve(module))) {
                 for (Path file : files.filter(one -> one.toString().endsWith(".java"))
                         .filter(one -> root.relativize(one).toString().contains("/src/main/java/"))
-                        .filter(one -> !one.toString().contains("/extras/demo/"))
                         .filter(one ->
                                 !ABOUT_SCRATCH_COPIES.contains(one.getFileName().toString()))
                         .toList()) {
