@@ -10,7 +10,8 @@ from .figures import paired_ratio
 FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY, STARTED = STEPS = (
     "full backup", "incremental backup", "segments in", "restore", "replay", "restore --start")
 RATES = "rates of pgbench"
-SUMMARIZED = "Tidemark, summaries"
+SUMMARIZED, WARM = "Tidemark, summaries", "Tidemark, warm daemon"
+ALONE = "PostgreSQL with all segments in pg_wal"
 
 # A row has its title, our participant, its steps, and the steps of pgBackRest that do the same.
 ROWS = (
@@ -47,6 +48,19 @@ def ratios(path: str) -> list[float]:
     if None in found:
         raise ValueError("it has no whole round of both tools")
     return found
+
+
+def table_of_ratios(lines: list[dict[str, Any]]) -> str:
+    """Returns a Markdown table with the ratios of all other participants; empty if no round has both pgBackRest and another one."""
+    columns = [(step, [step], [step]) for step in (FULL, INCREMENTAL, ARCHIVE, RESTORE, REPLAY)]
+    columns += [("restore and replay", [RESTORE, REPLAY], [RESTORE, REPLAY]), (STARTED, [STARTED], [RESTORE, REPLAY])]
+    rows = []
+    for name in dict.fromkeys(line["participant"] for line in lines if line["participant"] != "pgBackRest"):
+        found = [paired_ratio(_seconds(lines, name, ours), _seconds(lines, "pgBackRest", theirs)) for _, ours, theirs in columns]
+        if any(found):
+            rows.append([name, *("" if ratio is None else f"{ratio:.2f}" for ratio in found)])
+    heads = [["", *(title for title, *_ in columns)], ["---"] * (len(columns) + 1)]
+    return "\n".join("| " + " | ".join(row) + " |" for row in heads + rows) if rows else ""
 
 
 def _text(x: float, y: float, words: str, style: str = "") -> str:

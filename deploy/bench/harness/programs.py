@@ -25,6 +25,8 @@ def faults(given: argparse.Namespace) -> list[str]:
         found.append(f"cannot run {given.pgbackrest}: install the package pgbackrest, or give --pgbackrest PROGRAM or --peer none")
     if not can_run(given.tidemark):
         found.append(f"cannot run {given.tidemark}: give Tidemark's launcher to --tidemark")
+    if getattr(given, "barman", None) and not can_run(barman := os.path.join(given.barman, "barman-cloud-wal-archive")):
+        found.append(f"cannot run {barman}: give the directory with barman-cloud's commands to --barman")
     for option, what in SERVERS.items():
         program = getattr(given, option, None)
         if program and not can_run(program):
@@ -34,14 +36,14 @@ def faults(given: argparse.Namespace) -> list[str]:
 
 def _of_postgres(given: argparse.Namespace) -> list[str]:
     needed = {os.path.join(given.clients if name in CLIENTS else given.postgres, name): package for name, package in PROGRAMS.items()}
-    if given.scenario == "stack" and given.peer == "pgbackrest":
+    if given.pg_tde and given.scenario == "stack" and given.peer == "pgbackrest":
         needed |= {os.path.join(given.postgres, name): "" for name in WRAPPERS}
     missing = [program for program in needed if not can_run(program)]
     if not missing:
         return []
     if given.clients != given.postgres and os.path.basename(missing[0]) in CLIENTS:
         advice = "give the directory of psql and pgbench to --clients"
-    elif given.scenario == "stack" or given.pg_tde:
+    elif given.pg_tde:
         advice = "give the bin directory of a PostgreSQL with pg_tde to --postgres"
     else:
         packages = " ".join(sorted({needed[program] for program in missing}))

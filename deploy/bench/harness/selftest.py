@@ -197,7 +197,8 @@ class Mistakes(unittest.TestCase):
 
     def refusal(self, scenario, *mistake):
         bench = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "bench")
-        servers = ["--bucket", "other", "--kmip", "other"] if scenario == "stack" else []
+        servers = ["--bucket", "other"] if scenario == "stack" else []
+        servers += ["--kmip", "other"] if servers and "--without-pg-tde" not in mistake else []
         sound = ["--postgres", self.bin, "--pgbackrest", "/bin/false", "--tidemark", "/bin/false", "--work", self.work, *servers]
         done = subprocess.run([sys.executable, bench, scenario, *sound, *mistake], env={"PATH": self.bin}, capture_output=True, text=True)
         self.assertEqual([done.returncode, len(done.stderr.splitlines()), os.path.exists(self.work)], [2, 1, False], done.stderr)
@@ -221,6 +222,10 @@ class Mistakes(unittest.TestCase):
         os.remove(os.path.join(self.bin, "pg_tde_restore_encrypt"))
         self.assertRegex(self.refusal("stack"), "pg_tde_restore_encrypt: .*with pg_tde")
 
+    def test_the_stack_without_pg_tde_needs_no_wrappers_but_the_named_barman(self):
+        os.remove(os.path.join(self.bin, "pg_tde_restore_encrypt"))
+        self.assertRegex(self.refusal("stack", "--without-pg-tde", "--barman", self.bin), "barman-cloud-wal-archive: .* to --barman$")
+
 
 class Charts(unittest.TestCase):
     def ratios(self, **seconds):
@@ -236,6 +241,14 @@ class Charts(unittest.TestCase):
 
     def test_an_interrupted_round_gives_no_figure(self):
         self.assertRaises(ValueError, self.ratios, Tidemark=[1] * 6, pgBackRest=[1] * 4)
+
+    def test_the_table_of_ratios_leaves_out_what_a_participant_does_not_do(self):
+        walls = {"pgBackRest": {chart.RESTORE: 2, chart.REPLAY: 6}, "other": {chart.RESTORE: 1, chart.REPLAY: 3}, chart.ALONE: {chart.REPLAY: 2}}
+        lines = [{"kind": "timed", "round": 0, "participant": name, "scenario": step, "wall": wall}
+                 for name, steps in walls.items() for step, wall in steps.items()]
+        self.assertEqual(chart.table_of_ratios(lines).splitlines()[2:],
+                         ["| other |  |  |  | 0.50 | 0.50 | 0.50 |  |", f"| {chart.ALONE} |  |  |  |  | 0.33 |  |  |"])
+        self.assertEqual(chart.table_of_ratios(lines[2:]), "")
 
     def test_a_name_stays_text(self):
         texts = list(ElementTree.fromstring(chart.svg({"<1 GB & far": [0.5, 2, 0.5, 1, 0.75, 0.25]})).itertext())

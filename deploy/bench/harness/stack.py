@@ -1,4 +1,4 @@
-"""The scenario for pg_tde with encrypted WAL, a key server and a bucket.
+"""The scenario with a bucket, and either pg_tde with encrypted WAL and a key server, or plain PostgreSQL.
 
 A round takes each participant through a day of one cluster, in an empty bucket: a full backup, an incremental one, a backlog of WAL, a
 restore, and the replay. The servers share the processors with the tools, so processor time is that of the whole machine.
@@ -11,22 +11,21 @@ import signal
 import time
 from typing import Any
 
-from .chart import ARCHIVE, FULL, INCREMENTAL, REPLAY, RESTORE, STARTED, STEPS
+from .chart import ALONE, ARCHIVE, FULL, INCREMENTAL, REPLAY, RESTORE, STARTED, STEPS, table_of_ratios
 from .figures import alternated
 from .keyserver import KeyServer
 from .measure import TICK, RunFailed, tree_cpu
 from .report import Results, table
 from .scenarios import change_rows
 from .server import BULK, PORT, READINGS, USER, Server, command
-from .stack_tools import PgBackRestOnStack, SummarizedTidemark, TidemarkOnStack, WarmTidemark
+from .stack_tools import BarmanCloud, PgBackRestOnStack, SummarizedTidemark, TidemarkOnStack, WarmTidemark
 
-Participant = TidemarkOnStack | PgBackRestOnStack
+Participant = TidemarkOnStack | PgBackRestOnStack | BarmanCloud
 
 # Reading the large tables sets hint bits. That adds WAL after the last commit, as a nightly vacuum does.
 HINT_BITS = "SELECT count(filler) FROM pgbench_accounts; SELECT count(r) FROM reading r"
 ROWS = "SELECT (SELECT count(*) FROM pgbench_history), (SELECT max(id) FROM reading)"
 DETAILS = "details of the incremental backup"
-ALONE = "PostgreSQL with all segments in pg_wal"
 
 
 def machine_cpu() -> float:
@@ -38,11 +37,11 @@ def machine_cpu() -> float:
 
 
 class Stack:
-    """The cluster and the rounds. `given` has the options of the benchmark."""
+    """The cluster and the rounds. `given` has the options of the benchmark. Without a key server, the cluster has no pg_tde."""
 
     steps: tuple[str, ...] = STEPS
 
-    def __init__(self, given: Any, directory: str, keys: KeyServer, results: Results) -> None:
+    def __init__(self, given: Any, directory: str, keys: KeyServer | None, results: Results) -> None:
         self.given = given
         self.directory = directory
         self.keys = keys
@@ -73,6 +72,8 @@ class Stack:
             self.server.close()
         for step in (one for one in self.steps if any(line["scenario"] == one for line in self.results.lines)):
             self.results.show(f"\n**{step}**, {rounds} rounds\n\n" + table(self.results.lines, step, ("s", 1)))
+        if ratios := table_of_ratios(self.results.lines):
+            self.results.show("\n**Time as a ratio of pgBackRest's**\n\n" + ratios)
 
     def _round(self, tool: Participant) -> None:
         self._back_up(tool)
@@ -83,12 +84,14 @@ class Stack:
         return True
 
     def _make(self) -> None:
-        server, files = self.server, self.keys.certificates
+        server = self.server
         server.archive_with("exit 0")
         server.initialise(self.given.segment_size)
-        place = f"'127.0.0.1', {self.keys.port}, '{files.certificate}', '{files.key}', '{files.authority}'"
-        server.encrypt(f"pg_tde_add_global_key_provider_kmip('keys', {place})")
-        server.configure("pg_tde.wal_encrypt = on")
+        if self.keys:
+            files = self.keys.certificates
+            place = f"'127.0.0.1', {self.keys.port}, '{files.certificate}', '{files.key}', '{files.authority}'"
+            server.encrypt(f"pg_tde_add_global_key_provider_kmip('keys', {place})")
+            server.configure("pg_tde.wal_encrypt = on")
         server.configure(f"unix_socket_directories = '{server.sockets}'")
         server.start()
         print("bench: making a database", flush=True)
@@ -137,7 +140,9 @@ class Stack:
         self.server.sql("CHECKPOINT; SELECT pg_switch_wal()")
         self.server.archived()
         self._step(FULL, tool, tool.backup())
-        summarizer, position = self._summarizer_cpu(), self._wal_bytes()
+        if isinstance(tool, BarmanCloud):
+            return
+        summarizer, position = self._summarizer_cpu() if isinstance(tool, SummarizedTidemark) else 0, self._wal_bytes()
         change_rows(self.server, 100, in_ranges=True)
         self.server.sql("CHECKPOINT")
         self.server.archived()
@@ -170,7 +175,7 @@ class Stack:
         if isinstance(tool, PgBackRestOnStack):
             if not self.given.no_floor:
                 self._replay_alone(tool, rows)
-        elif not self.given.predictions:
+        elif isinstance(tool, TidemarkOnStack) and not self.given.predictions:
             self._restore_and_start(tool, rows)
 
     def _restore_and_start(self, tool: TidemarkOnStack, rows: str) -> None:
@@ -233,7 +238,7 @@ class Stack:
         self._empty_copy()
         command(["sh", "-c", tool.restore(self.copy)], env=tool.environment)
         shutil.copytree(self.kept, os.path.join(self.copy, "pg_wal"), dirs_exist_ok=True)
-        self._replay(tool, ALONE, rows, f"test ! -e {shlex.quote(self.kept)}/%f && {tool.restore_command()}")
+        self._replay(tool, ALONE, rows, f"test ! -e {shlex.quote(self.kept)}/%f && {tool.restore_command(self.copy)}")
 
     def _step(self, step: str, tool: Participant, shell: str, name: str = "") -> None:
         """Daemons and servers outlive the command, so this does not wait for the processes that it leaves behind."""
