@@ -23,13 +23,11 @@ import io.tidemark.pipeline.tde.OpenPgTde;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -40,13 +38,6 @@ import reactor.core.scheduler.Scheduler;
  * data directory.
  */
 final class Delivery {
-    /**
-     * PostgreSQL removes these files before it asks for them, and synchronises them itself when it renames them. Source:
-     * PostgreSQL 18, {@code RestoreArchivedFile} and {@code KeepFileRestoredFromArchive} (xlogarchive.c).
-     */
-    private static final Set<Path> MADE_DURABLE_BY_POSTGRESQL =
-            Set.of(Path.of("pg_wal", "RECOVERYXLOG"), Path.of("pg_wal", "RECOVERYHISTORY"));
-
     private final Origin origin;
     private final ServerKeys server;
     private final ReplayRewriting rewriting;
@@ -89,9 +80,7 @@ final class Delivery {
         return Mono.defer(() -> {
                     DurableFile file = destination(
                             request,
-                            MADE_DURABLE_BY_POSTGRESQL.contains(request.destination())
-                                    ? Synchronising.BY_ITS_READER
-                                    : Synchronising.HERE,
+                            request.isOfServer() ? Synchronising.BY_ITS_READER : Synchronising.HERE,
                             admission);
                     return rewriting.write(request.file(), rewrite -> out(found, request, rewrite, file));
                 })
@@ -105,6 +94,33 @@ final class Delivery {
                     DurableFile file = destination(request, Synchronising.BY_ITS_READER, Admission.always());
                     return rewriting.writeAhead(
                             request.file().segment().orElseThrow(), rewrite -> out(found, request, rewrite, file));
+                })
+                .then(reported(found, request));
+    }
+
+    /**
+     * Does the same into a file that {@link #rename} delivers. Its content is synchronised now, so that replay does not wait for the disk
+     * when PostgreSQL does that.
+     */
+    Mono<Void> writeAhead(FoundFile found, FetchRequest request, AheadFile into) {
+        return Mono.fromCallable(() -> {
+                    requireNoFork(request);
+                    boolean synchronises = !"off"
+                            .equals(ServerConfiguration.ofCommandLine(origin.directory())
+                                    .get("fsync"));
+                    return into.writer(synchronises ? Synchronising.CONTENT_HERE : Synchronising.BY_ITS_READER);
+                })
+                .subscribeOn(files)
+                .flatMap(file -> rewriting.writeAhead(
+                        request.file().segment().orElseThrow(), rewrite -> out(found, request, rewrite, file)));
+    }
+
+    /** Puts a file that was written ahead at its destination, on the subscriber's thread. Fails if it is out of date or gone. */
+    Mono<Void> rename(AheadFile written, FoundFile found, FetchRequest request, Admission admission) {
+        return Mono.fromCallable(() -> {
+                    admission.admit(
+                            () -> written.moveTo(request, origin.directory().resolve(request.destination())));
+                    return written;
                 })
                 .then(reported(found, request));
     }
@@ -163,12 +179,7 @@ final class Delivery {
      * for ever.
      */
     private DurableFile destination(FetchRequest request, Synchronising synchronising, Admission admission) {
-        // A wrapper of the fork names a file elsewhere, and encrypts it itself.
-        if (request.file().segment().isPresent()
-                && origin.isInWal(request.destination())
-                && OpenPgTde.encryptsWal(origin.directory())) {
-            throw OpenPgTde.refusal(request.file() + " is not fetched: it would be unencrypted in pg_wal");
-        }
+        requireNoFork(request);
         byte[] unique = new byte[8];
         random.nextBytes(unique);
         return new DurableFile(
@@ -177,6 +188,15 @@ final class Delivery {
                 files,
                 synchronising,
                 admission);
+    }
+
+    private void requireNoFork(FetchRequest request) {
+        // A wrapper of the fork names a file elsewhere, and encrypts it itself.
+        if (request.file().segment().isPresent()
+                && origin.isInWal(request.destination())
+                && OpenPgTde.encryptsWal(origin.directory())) {
+            throw OpenPgTde.refusal(request.file() + " is not fetched: it would be unencrypted in pg_wal");
+        }
     }
 
     /** Repositories fail with exceptions of their own, so these two come from writing the file. */

@@ -1,37 +1,57 @@
 package io.tidemark.pipeline.archive;
 
+import io.netty.buffer.ByteBuf;
+import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.stage.HeldFile;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A segment that was fetched before PostgreSQL asked for it: in memory, in plain. {@link WalFetcher#deliver} writes it to
- * pg_wal. Close it if it is not delivered.
+ * A segment that was fetched before PostgreSQL asked for it: in memory in plain, or in an {@link AheadFile}. {@link WalFetcher#deliver} puts it
+ * where PostgreSQL wants it. Close it if it is not delivered.
  */
 public final class HeldSegment implements AutoCloseable {
     private final FoundFile found;
-    private final HeldFile content;
+    private final @Nullable AheadFile written;
+    private final Runnable release;
 
-    private HeldSegment(FoundFile origin, HeldFile content) {
-        this.content = content;
+    private HeldSegment(
+            FoundFile origin, Supplier<Flux<ByteBuf>> plaintext, @Nullable AheadFile written, Runnable release) {
+        this.written = written;
+        this.release = release;
         this.found = new FoundFile(
                 origin.repository(),
                 origin.object(),
-                content::give,
-                Mono.error(() -> new IllegalStateException("no history is kept of a segment in memory")));
+                plaintext,
+                Mono.error(() -> new IllegalStateException("no history is kept of a segment that was fetched ahead")));
     }
 
-    FoundFile found() {
-        return found;
+    /** Returns whether the segment waits in a file, and so takes no memory. */
+    public boolean isWritten() {
+        return written != null;
+    }
+
+    String repository() {
+        return found.repository();
+    }
+
+    /** Completes when the segment is at the request's destination. Subscribe on the scheduler for files. */
+    Mono<Void> deliver(Delivery delivery, FetchRequest request, Admission admission) {
+        return written == null
+                ? delivery.write(found, request, admission)
+                : delivery.rename(written, found, request, admission);
     }
 
     @Override
     public void close() {
-        content.close();
+        release.run();
     }
 
     /**
-     * Receives one segment from a repository into memory. Closing it releases the segment, unless {@link #held} has given it
+     * Receives one segment from a repository. Closing it releases the segment, unless {@link #held} has given it
      * away.
      */
     static final class Receiver implements AutoCloseable {
@@ -40,8 +60,16 @@ public final class HeldSegment implements AutoCloseable {
 
         Mono<Void> receive(FoundFile found) {
             return HeldFile.of(found.plaintext().get())
-                    .doOnNext(content -> keep(new HeldSegment(found, content)))
+                    .doOnNext(content -> keep(new HeldSegment(found, content::give, null, content::close)))
                     .then();
+        }
+
+        /** @param file given; it is closed unless {@code writing} completes */
+        Mono<Void> receive(FoundFile found, AheadFile file, Mono<Void> writing) {
+            return writing.then(
+                            Mono.<Void>fromRunnable(() -> keep(new HeldSegment(found, Flux::empty, file, file::close))))
+                    .doOnError(failure -> file.close())
+                    .doOnCancel(file::close);
         }
 
         /** A cancellation may close this while the last bytes arrive on another thread. */

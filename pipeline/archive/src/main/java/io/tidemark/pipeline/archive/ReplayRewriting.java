@@ -21,10 +21,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -36,6 +36,12 @@ import reactor.core.scheduler.Scheduler;
  * every other data directory the WAL stays as it is.
  */
 final class ReplayRewriting {
+    /** The files in which a restore leaves its rules, from the data directory. */
+    static final List<Path> RULE_FILES = List.of(
+            Path.of(TdeFiles.DIRECTORY, ReplayRewrite.FILE),
+            Path.of(TdeFiles.DIRECTORY, RestoredKeyRules.FILE),
+            Path.of(RestoredTablespaces.FILE));
+
     private final Origin origin;
     private final ServerKeys server;
     private final SecureRandom random;
@@ -177,11 +183,6 @@ final class ReplayRewriting {
 
     /** Returns whether a restore has left any rules for rewriting in this data directory. Blocks. */
     static boolean mayRewrite(Origin origin) {
-        return Stream.of(
-                        Path.of(TdeFiles.DIRECTORY, ReplayRewrite.FILE),
-                        Path.of(TdeFiles.DIRECTORY, RestoredKeyRules.FILE),
-                        Path.of(RestoredTablespaces.FILE))
-                .map(origin.directory()::resolve)
-                .anyMatch(Files::exists);
+        return RULE_FILES.stream().map(origin.directory()::resolve).anyMatch(Files::exists);
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.tde.wal.WalEncryptionRange.Encryption;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.failure.Detour;
@@ -148,6 +149,16 @@ public final class ServerKeys {
                 .map(keys -> WalRangeTable.locked(keys)
                         .hasEncrypted(start(segment), origin.segmentSize().bytes()))
                 .orElse(false);
+    }
+
+    /** Returns whether pg_tde encrypts every byte of a segment. That needs no key. Blocks. */
+    boolean encryptsAllOf(WalSegmentName segment) {
+        return read().walKeys()
+                .map(keys -> WalRangeTable.locked(keys)
+                        .part(start(segment), origin.segmentSize().bytes()))
+                .filter(part -> part.at(start(segment)).isPresent()
+                        && part.ranges().stream().allMatch(range -> range.encryption() == Encryption.ENCRYPTED))
+                .isPresent();
     }
 
     private WalLocation start(WalSegmentName segment) {

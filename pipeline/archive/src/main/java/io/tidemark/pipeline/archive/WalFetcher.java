@@ -12,12 +12,15 @@ import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.Detour;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.tde.replay.KeyChange;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,6 +51,8 @@ import reactor.core.scheduler.Scheduler;
  * again for a while, since parallel pushes may finish in any order. A standby gets its answers from {@link StandbyCall}.
  */
 public final class WalFetcher {
+    /** A call may wait for a segment that is being written ahead. If pg_tde's principal key takes longer, the segment waits in memory. */
+    private static final Duration KEY_AHEAD = Duration.ofSeconds(2);
 
     private final ArchiveQuestions questions;
     private final Origin origin;
@@ -56,6 +61,7 @@ public final class WalFetcher {
     private final Scheduler files;
 
     private final Delivery delivery;
+    private final WritingAhead writingAhead;
 
     private final StandbyOptions standby;
 
@@ -85,6 +91,8 @@ public final class WalFetcher {
         this.files = files;
 
         this.delivery = new Delivery(origin, server, settings.deadline(), files, random, events);
+        this.writingAhead = new WritingAhead(
+                origin, server, origin.directory().resolve("pg_wal").toFile()::getUsableSpace, files, random);
         this.standby = StandbyOptions.NONE;
     }
 
@@ -95,6 +103,7 @@ public final class WalFetcher {
         this.settings = other.settings;
         this.files = other.files;
         this.delivery = other.delivery;
+        this.writingAhead = other.writingAhead;
         this.standby = standby;
     }
 
@@ -136,18 +145,21 @@ public final class WalFetcher {
     }
 
     /**
-     * Fetches a segment into memory before PostgreSQL asks for it. It passes the same checks as in {@link #fetch}. Empty if it
-     * was not found for any reason; it may still exist, so it must be fetched again when PostgreSQL asks for it.
+     * Fetches a segment before PostgreSQL asks for it: into a file if {@link WritingAhead} allows that, and otherwise into memory. It passes
+     * the same checks as in {@link #fetch}. Empty if it was not found for any reason; it may still exist, so it must be fetched again when
+     * PostgreSQL asks for it.
+     *
+     * @param request with the destination that PostgreSQL will name
      */
     public Mono<HeldSegment> ahead(FetchRequest request) {
         return questions
                 .inTurn(repository -> repository
                         .useLately(opened -> Mono.using(
                                 HeldSegment.Receiver::new,
-                                memory -> questions
-                                        .search(opened, request, memory::receive)
+                                receiver -> questions
+                                        .search(opened, request, found -> hold(found, request, receiver))
                                         .deliverIfFound()
-                                        .then(memory.held()),
+                                        .then(receiver.held()),
                                 HeldSegment.Receiver::close,
                                 /* eager= */ false))
                         .timeout(settings.deadline(), files)
@@ -156,7 +168,38 @@ public final class WalFetcher {
                 .doOnDiscard(HeldSegment.class, HeldSegment::close);
     }
 
-    /** Does the same into the file that the request names, as the server will read it. Returns whether it is there. */
+    private Mono<Void> hold(FoundFile found, FetchRequest request, HeldSegment.Receiver receiver) {
+        Mono<Void> inMemory = Mono.defer(() -> receiver.receive(found));
+        return Mono.fromCallable(() -> writingAhead.begin(request))
+                .subscribeOn(files)
+                .onErrorReturn(Exception.class, Optional.empty())
+                .flatMap(allowed -> allowed.map(file -> receiver.receive(
+                                        found,
+                                        file,
+                                        delivery.withPatience(KEY_AHEAD).writeAhead(found, request, file))
+                                .onErrorResume(WalFetcher::isTooEarlyToWrite, why -> inMemory))
+                        .orElse(inMemory));
+    }
+
+    /** A record needs what replay may still change, the key is not there, or the disk does not take the file. */
+    private static boolean isTooEarlyToWrite(Throwable why) {
+        return why instanceof Detour
+                || why instanceof KeysFailed
+                || why instanceof IOException
+                || why instanceof UncheckedIOException;
+    }
+
+    /**
+     * Removes all files that any daemon has written ahead, if the server makes this request. Other callers leave them alone: pg_rewind fails if
+     * a file disappears that it has listed.
+     */
+    public Mono<Void> removeWrittenAhead(FetchRequest request) {
+        return request.isOfServer()
+                ? Mono.<Void>fromRunnable(writingAhead::removeAll).subscribeOn(files)
+                : Mono.empty();
+    }
+
+    /** Does the same as {@link #ahead} into the file that the request names, as the server will read it. Returns whether it is there. */
     public Mono<Boolean> aheadIntoFile(FetchRequest request) {
         if (isLeftOut(request)) {
             return Mono.just(false);
@@ -171,8 +214,8 @@ public final class WalFetcher {
     }
 
     /**
-     * Writes a segment from memory to the place that PostgreSQL has named. It is encrypted and rewritten by what the data
-     * directory says now, not by what it said when the segment was fetched.
+     * Puts a segment that was fetched ahead at the place that PostgreSQL has named. It is encrypted and rewritten by what the data directory
+     * says now. If that has changed since its file was written, this fails.
      *
      * @param held given; always empty afterwards
      * @param request for the same file
@@ -192,9 +235,11 @@ public final class WalFetcher {
                                             .isPresent())) {
                         return fetch(request, admission);
                     }
-                    return delivery.withPatience(origin.isStandby() ? keyLimit() : settings.deadline())
-                            .write(held.found(), request, admission)
-                            .<Answer>thenReturn(new Answer.Found(held.found().repository()));
+                    return held.deliver(
+                                    delivery.withPatience(origin.isStandby() ? keyLimit() : settings.deadline()),
+                                    request,
+                                    admission)
+                            .<Answer>thenReturn(new Answer.Found(held.repository()));
                 })
                 .subscribeOn(files)
                 .doFinally(signal -> held.close());

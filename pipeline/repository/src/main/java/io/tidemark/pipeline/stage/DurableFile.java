@@ -30,6 +30,8 @@ public final class DurableFile {
     public enum Synchronising {
         /** This class: the file and its directory are durable before {@link #write} completes. */
         HERE,
+        /** This class for the content, and the program that the file is for, which gives it another name, for that name. */
+        CONTENT_HERE,
         /** The program that the file is for. Until then, a crash of the machine may leave the file with holes. */
         BY_ITS_READER
     }
@@ -141,7 +143,7 @@ public final class DurableFile {
 
     private void publish(RandomAccessFile file) {
         try {
-            if (synchronising == Synchronising.HERE) {
+            if (synchronising != Synchronising.BY_ITS_READER) {
                 file.getFD().sync();
             }
             file.close();

@@ -192,7 +192,8 @@ public final class ArchiveGetCommand implements Verb {
                 ProcessHandle.current().pid(),
                 (origin, repositories, fetcher, request) -> {
                     asked.set(new Asked(origin, fetcher, request));
-                    return fetcher.fetch(request);
+                    // A daemon that was killed may have left files.
+                    return fetcher.removeWrittenAhead(request).then(fetcher.fetch(request));
                 }));
         if (asOf != null) {
             context.site().readAsOf(fixedTime(asOf));
@@ -220,7 +221,7 @@ public final class ArchiveGetCommand implements Verb {
         }
     }
 
-    /** Fetches a file. The daemon may have it in memory already. */
+    /** Fetches a file. The daemon may have fetched it ahead. */
     public interface Fetching {
         Mono<Answer> fetch(Origin origin, List<String> repositories, WalFetcher fetcher, FetchRequest request);
     }

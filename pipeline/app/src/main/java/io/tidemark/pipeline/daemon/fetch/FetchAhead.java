@@ -29,9 +29,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Answers archive-get for one data directory. When PostgreSQL has got a segment, the next ones are fetched into memory, so that
- * they are there when it asks for them. In memory they are plain; how a segment is written is decided when PostgreSQL asks for
- * it.
+ * Answers archive-get for one data directory. When PostgreSQL has got a segment, the next ones are fetched, so that they are there when
+ * it asks for them. {@link WalFetcher#ahead} decides whether each of them waits in a file or in memory.
  *
  * <p>If fetching ahead fails, nobody notices: the segment is fetched when PostgreSQL asks for it. That a segment was missing is
  * never remembered. May be called from any thread.
@@ -58,6 +57,12 @@ final class FetchAhead implements AutoCloseable {
     private final Set<Look> running = new HashSet<>();
     private @Nullable Asker asker;
 
+    /** The last call, if it was for a segment. The next calls will name the same destination. */
+    private @Nullable FetchRequest replaying;
+
+    /** Whether the files of earlier daemons were removed. */
+    private final AtomicBoolean hasCleanedUp = new AtomicBoolean();
+
     /**
      * Everything that decides which content a segment has. Segments that were fetched for one asker are not used for another.
      *
@@ -70,9 +75,8 @@ final class FetchAhead implements AutoCloseable {
             List<String> repositories,
             @Nullable WalSegmentName through,
             ChosenBranch branch) {
-        /** Returns the request for a segment that goes into memory, and so has no destination yet. */
-        FetchRequest request(WalSegmentName segment) {
-            return new FetchRequest(new WalFileName.Segment(segment), Path.of(segment.toString()), through, branch);
+        FetchRequest request(WalSegmentName segment, Path destination) {
+            return new FetchRequest(new WalFileName.Segment(segment), destination, through, branch);
         }
     }
 
@@ -117,6 +121,7 @@ final class FetchAhead implements AutoCloseable {
         forget();
         synchronized (this) {
             asker = expected;
+            replaying = null;
             window.openAt(Stream.iterate(first, one -> one.next(origin.segmentSize()))
                     .limit(Window.MOST)
                     .map(List::of)
@@ -131,28 +136,44 @@ final class FetchAhead implements AutoCloseable {
             stayAwake();
             Look ahead = taken(asker, request);
             Mono<Answer> ordinary = fetcher.fetch(request, admission);
+            Mono<Answer> cleanUp = cleanUp(fetcher, request).then(Mono.empty());
             return ahead == null
-                    ? ordinary
-                    : fromMemory(ahead, fetcher, request, admission).switchIfEmpty(ordinary);
+                    ? cleanUp.switchIfEmpty(ordinary)
+                    : Mono.using(
+                                    () -> ahead,
+                                    look -> cleanUp.switchIfEmpty(delivered(look, fetcher, request, admission)),
+                                    this::close)
+                            .switchIfEmpty(ordinary);
         });
     }
 
-    /** Delivers a segment from memory; empty if that fails for any reason. */
-    private Mono<Answer> fromMemory(Look ahead, WalFetcher fetcher, FetchRequest request, Admission admission) {
-        return Mono.using(
-                () -> ahead,
-                look -> look.held()
-                        .flatMap(held -> fetcher.deliver(held, request, admission))
-                        .onErrorResume(Exception.class, error -> Mono.empty()),
-                this::close);
+    /**
+     * PostgreSQL ends each recovery with a request for a history file, to choose its new timeline. So no file of ours is left when the server
+     * opens. Source: PostgreSQL 18, {@code findNewestTimeLine} (timeline.c).
+     */
+    private Mono<Void> cleanUp(WalFetcher fetcher, FetchRequest request) {
+        boolean isFirst = request.isOfServer() && !hasCleanedUp.getAndSet(true);
+        return isFirst || request.file() instanceof WalFileName.History
+                ? fetcher.removeWrittenAhead(request)
+                : Mono.empty();
+    }
+
+    /** Delivers a segment that was fetched ahead; empty if that fails for any reason. */
+    private static Mono<Answer> delivered(Look look, WalFetcher fetcher, FetchRequest request, Admission admission) {
+        return look.held()
+                .flatMap(held -> fetcher.deliver(held, request, admission))
+                .onErrorResume(Exception.class, error -> Mono.empty());
     }
 
     private @Nullable Look taken(Asker now, FetchRequest request) {
         List<Look> others;
         Look taken = null;
         synchronized (this) {
-            others = now.equals(asker) ? List.of() : cleared();
+            boolean isSegment = request.file() instanceof WalFileName.Segment;
+            boolean hasReplayEnded = replaying != null && !isSegment;
+            others = now.equals(asker) && !hasReplayEnded ? List.of() : cleared();
             asker = now;
+            replaying = isSegment ? request : null;
             if (request.file() instanceof WalFileName.Segment segment) {
                 window.ask(segment.name());
                 taken = looks.remove(segment.name());
@@ -169,7 +190,7 @@ final class FetchAhead implements AutoCloseable {
                 .subscribe(following -> {
                     List<Look> far = new ArrayList<>();
                     synchronized (this) {
-                        if (now.equals(asker)) {
+                        if (now.equals(asker) && replaying != null) {
                             window.moveTo(following).forEach(name -> drop(name, far));
                         }
                     }
@@ -188,6 +209,7 @@ final class FetchAhead implements AutoCloseable {
     private void fill(Asker now, WalFetcher fetcher) {
         while (true) {
             WalSegmentName name;
+            Path destination;
             Look look;
             synchronized (this) {
                 Optional<WalSegmentName> next = window.next();
@@ -199,12 +221,13 @@ final class FetchAhead implements AutoCloseable {
                     return;
                 }
                 name = next.get();
+                destination = replaying == null ? Path.of(name.toString()) : replaying.destination();
                 look = new Look(room.get());
                 window.begin();
                 looks.put(name, look);
                 running.add(look);
             }
-            look.start(fetcher.ahead(now.request(name)), outcome -> {
+            look.start(fetcher.ahead(now.request(name, destination)), outcome -> {
                 ended(name, look, outcome);
                 fill(now, fetcher);
             });
@@ -220,7 +243,7 @@ final class FetchAhead implements AutoCloseable {
 
     private void ended(WalSegmentName name, Look look, Outcome outcome) {
         synchronized (this) {
-            if (!running.remove(look) || outcome == Outcome.IN_MEMORY) {
+            if (!running.remove(look) || outcome == Outcome.HELD) {
                 return;
             }
             looks.remove(name, look);
@@ -236,8 +259,8 @@ final class FetchAhead implements AutoCloseable {
         look.close();
     }
 
-    /** Returns how many segments wait in memory. */
-    synchronized int segmentsInMemory() {
+    /** Returns how many segments wait, in memory or in files. */
+    synchronized int waitingSegments() {
         return looks.size()
                 - (int) looks.values().stream().filter(running::contains).count();
     }
@@ -246,7 +269,7 @@ final class FetchAhead implements AutoCloseable {
         idle.update(timer.schedule(this::forget, IDLE_SECONDS, TimeUnit.SECONDS));
     }
 
-    /** Drops the segments in memory and on their way there. Running calls of archive-get go on. */
+    /** Drops the segments that wait or are on their way. Running calls of archive-get go on. */
     void forget() {
         List<Look> all;
         synchronized (this) {

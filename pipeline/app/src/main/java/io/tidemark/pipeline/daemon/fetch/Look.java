@@ -11,7 +11,7 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 /**
- * One segment in memory, or on its way there. Close it when the segment was delivered or is not wanted any more: then its
+ * One segment that was fetched ahead, or is on its way. Close it when the segment was delivered or is not wanted any more: then its
  * memory is free.
  */
 final class Look implements AutoCloseable {
@@ -29,7 +29,7 @@ final class Look implements AutoCloseable {
 
     /** How fetching has ended. */
     enum Outcome {
-        IN_MEMORY,
+        HELD,
         NOT_FOUND
     }
 
@@ -54,13 +54,18 @@ final class Look implements AutoCloseable {
                 }));
     }
 
-    private synchronized Outcome kept(HeldSegment whole) {
-        if (closed) {
-            whole.close();
-        } else {
-            held = whole;
+    private Outcome kept(HeldSegment whole) {
+        if (whole.isWritten()) {
+            memory.close();
         }
-        return Outcome.IN_MEMORY;
+        synchronized (this) {
+            if (closed) {
+                whole.close();
+            } else {
+                held = whole;
+            }
+        }
+        return Outcome.HELD;
     }
 
     private void end() {

@@ -29,7 +29,7 @@ public final class Recoveries implements Disposable {
     }
 
     /**
-     * Answers as {@link WalFetcher#fetch(FetchRequest)} does, and then fetches the next segments into memory. A later call for
+     * Answers as {@link WalFetcher#fetch(FetchRequest)} does, and then fetches the next segments ahead. A later call for
      * the same destination ends an earlier one with {@link io.tidemark.pipeline.failure.Busy}.
      *
      * @param origin its directory is absolute
@@ -53,12 +53,7 @@ public final class Recoveries implements Disposable {
                 .expect(origin, repositories, fetcher, first, through);
     }
 
-    /** Returns how many segments wait in memory. */
-    public int segmentsInMemory() {
-        return servers.values().stream().mapToInt(FetchAhead::segmentsInMemory).sum();
-    }
-
-    /** Drops the segments in memory. Running calls go on. */
+    /** Drops the segments that wait. Running calls go on. */
     @Override
     public void dispose() {
         disposed = true;

@@ -22,7 +22,7 @@ final class Window {
 
     /** Segments that were not begun yet: for each of them the names that it may have, in PostgreSQL's order. */
     private final List<List<WalSegmentName>> wanted = new ArrayList<>();
-    /** Segments in memory or on their way there, each with the names to try if it is not found. */
+    /** Segments that wait or are on their way, each with the names to try if it is not found. */
     private final Map<WalSegmentName, List<WalSegmentName>> begun = new HashMap<>();
 
     private int depth = FIRST;

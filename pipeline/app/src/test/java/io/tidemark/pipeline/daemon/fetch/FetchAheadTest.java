@@ -9,6 +9,7 @@ import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.ArchiveBench;
+import io.tidemark.pipeline.archive.StandInServer;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.engine.MemoryBudget.Lease;
@@ -77,7 +78,7 @@ final class FetchAheadTest {
     void nextSegment_comesFromMemory_whileTheRepositoryIsAway() throws Exception {
         stored(1, 1, 2);
         fetched(segment(1, 1));
-        await(() -> ahead.segmentsInMemory() == 1);
+        await(() -> ahead.waitingSegments() == 1);
         store.names().forEach(store::uproot);
 
         assertThat(fetched(segment(1, 2))).isEqualTo(new Found("a"));
@@ -88,7 +89,7 @@ final class FetchAheadTest {
     void firstSegmentsOfARestore_waitInMemoryForItsServer() throws Exception {
         stored(1, 1, 6);
         ahead.expect(bench.origin(), List.of(), bench.fetcher(), WalSegmentName.parse(segment(1, 1)), null);
-        await(() -> ahead.segmentsInMemory() == 4);
+        await(() -> ahead.waitingSegments() == 4);
         store.names().forEach(store::uproot);
         timer.advanceTimeBy(Duration.ofMinutes(10));
 
@@ -104,7 +105,7 @@ final class FetchAheadTest {
             assertThat(fetched(segment(1, i))).isEqualTo(new Found("a"));
             assertThat(bench.fetched()).isEqualTo(content(1, i));
             int expected = Math.min(last - i, 1 << (i - 1));
-            await(() -> ahead.segmentsInMemory() == expected);
+            await(() -> ahead.waitingSegments() == expected);
         }
         await(() -> memory.free() == memory.total());
     }
@@ -142,7 +143,7 @@ final class FetchAheadTest {
         stored(2, 3, 5);
         Files.write(bench.data.resolve("pg_wal/00000002.history"), "1\t0/380000\tx\n".getBytes(US_ASCII));
         fetched(segment(1, 2));
-        await(() -> ahead.segmentsInMemory() == 1);
+        await(() -> ahead.waitingSegments() == 1);
         store.names().forEach(store::uproot);
 
         assertThat(fetched(segment(2, 3))).isEqualTo(new Found("a"));
@@ -158,7 +159,7 @@ final class FetchAheadTest {
         stored(1, 1, 3);
         Files.write(bench.data.resolve("pg_wal/00000002.history"), "1\t0/380000\tx\n".getBytes(US_ASCII));
         fetched(segment(1, 2));
-        await(() -> ahead.segmentsInMemory() == 1);
+        await(() -> ahead.waitingSegments() == 1);
 
         assertThat(fetched(segment(2, 3))).isEqualTo(new Absent());
         store.uproot(store.names().stream()
@@ -174,7 +175,7 @@ final class FetchAheadTest {
         stored(1, 1, 2);
         stored(1, 30, 30);
         fetched(segment(1, 1));
-        await(() -> ahead.segmentsInMemory() == 1);
+        await(() -> ahead.waitingSegments() == 1);
 
         fetched(segment(1, 30));
 
@@ -185,7 +186,7 @@ final class FetchAheadTest {
     void callThatNamesOtherRepositories_getsNothingOfThese() throws Exception {
         stored(1, 1, 2);
         fetched(segment(1, 1));
-        await(() -> ahead.segmentsInMemory() == 1);
+        await(() -> ahead.waitingSegments() == 1);
         store.names().forEach(store::uproot);
 
         assertThat(answer(fetch(List.of("b"), segment(1, 2)))).isEqualTo(new Absent());
@@ -195,7 +196,7 @@ final class FetchAheadTest {
     void idleMinute_leavesNothingInMemory() throws Exception {
         stored(1, 1, 2);
         fetched(segment(1, 1));
-        await(() -> ahead.segmentsInMemory() == 1);
+        await(() -> ahead.waitingSegments() == 1);
 
         timer.advanceTimeBy(Duration.ofSeconds(61));
 
@@ -210,7 +211,7 @@ final class FetchAheadTest {
                 assertThat(fetched(segment(1, i))).isEqualTo(new Found("a"));
                 assertThat(bench.fetched()).isEqualTo(content(1, i));
             }
-            assertThat(ahead.segmentsInMemory()).isZero();
+            assertThat(ahead.waitingSegments()).isZero();
             assertThat(all.bytes()).isEqualTo(memory.total());
         }
     }
@@ -227,6 +228,77 @@ final class FetchAheadTest {
 
         StepVerifier.create(orphan).expectError(Busy.class).verify(Duration.ofSeconds(60));
         assertThat(bench.fetched()).isEqualTo(content(1, 2));
+    }
+
+    @Test
+    void segmentsOfARunningServer_waitInAtMostFourFiles_whichAreGoneBeforeItsPromotion() throws Exception {
+        stored(1, 1, 9);
+        try (StandInServer server = new StandInServer(bench.data)) {
+            for (int i = 1; i <= 4; i++) {
+                assertThat(fetched(segment(1, i))).isEqualTo(new Found("a"));
+                assertThat(bench.fetched()).isEqualTo(content(1, i));
+                int expected = Math.min(4, 1 << (i - 1));
+                await(() -> ahead.waitingSegments() == expected && memory.free() == memory.total());
+                assertThat(server.temporaryFiles()).hasSize(expected);
+            }
+
+            assertThat(fetched("00000002.history")).isEqualTo(new Absent());
+
+            assertThat(server.temporaryFiles()).isEmpty();
+            assertThat(ahead.waitingSegments()).isZero();
+        }
+    }
+
+    @Test
+    void fileThatIsGone_meansThatItsSegmentIsFetchedAgain() throws Exception {
+        stored(1, 1, 2);
+        try (StandInServer server = new StandInServer(bench.data)) {
+            fetched(segment(1, 1));
+            await(() -> ahead.waitingSegments() == 1);
+
+            Files.delete(server.temporaryFiles().get(0));
+
+            assertThat(fetched(segment(1, 2))).isEqualTo(new Found("a"));
+            assertThat(bench.fetched()).isEqualTo(content(1, 2));
+        }
+    }
+
+    @Test
+    void firstCall_removesTheFilesOfAnEarlierDaemon() throws Exception {
+        stored(1, 1, 1);
+        Path left = Files.createFile(bench.data.resolve("pg_wal/xlogtemp.tidemark-ahead-0123456789abcdef"));
+
+        fetched(segment(1, 1));
+
+        assertThat(left).doesNotExist();
+    }
+
+    /** Both clusters have segments of the same names. */
+    @Test
+    void twoClustersOfOneDaemon_eachGetTheirOwnFiles() throws Exception {
+        stored(1, 1, 2);
+        Recoveries daemon = new Recoveries(memory, timer);
+        running.add(daemon);
+        try (ArchiveBench other =
+                        new ArchiveBench(directory.resolve("other")).required("a", new MemoryStore("memory:b"));
+                StandInServer one = new StandInServer(bench.data);
+                StandInServer two = new StandInServer(other.data)) {
+            for (int i = 1; i <= 2; i++) {
+                other.offer(segment(1, i), ArchiveBench.segment(segment(1, i), 100 + i));
+                other.push(segment(1, i)).block();
+            }
+            for (int i = 1; i <= 2; i++) {
+                for (ArchiveBench cluster : List.of(bench, other)) {
+                    answer(daemon.fetch(cluster.origin(), List.of(), cluster.fetcher(), request(segment(1, i))));
+                }
+                one.awaitTemporaryFiles(2 - i);
+                two.awaitTemporaryFiles(2 - i);
+            }
+
+            assertThat(bench.fetched()).isEqualTo(content(1, 2));
+            assertThat(other.fetched()).isEqualTo(ArchiveBench.segment(segment(1, 2), 102));
+            daemon.dispose();
+        }
     }
 
     /** Fails the first time when this file is read. */

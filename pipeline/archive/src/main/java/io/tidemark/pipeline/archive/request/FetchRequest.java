@@ -40,6 +40,16 @@ public record FetchRequest(
                 new WalFileName.Segment(segment), otherDestination, through, branch, streamed, branchPoints);
     }
 
+    /**
+     * Returns whether the destination is the one that a recovering server names. PostgreSQL removes that file before it asks, and
+     * synchronises it when it renames it. Source: PostgreSQL 18, {@code RestoreArchivedFile} and {@code KeepFileRestoredFromArchive}
+     * (xlogarchive.c).
+     */
+    public boolean isOfServer() {
+        return destination.equals(Path.of("pg_wal", "RECOVERYXLOG"))
+                || destination.equals(Path.of("pg_wal", "RECOVERYHISTORY"));
+    }
+
     /** Returns whether the restore has seen the whole segment in a repository, on this timeline or another one. */
     public boolean isPlanned() {
         WalSegmentName last = through;
