@@ -95,12 +95,12 @@ final class RepositoryPush {
             }
             if (whyItPasses().isEmpty()) {
                 events.report(event(ArchiveEvent.RIVAL_KEPT, kept.name()));
-                return Mono.error(new IntegrityFailed(
+                return Mono.error(KeptBeside.marking(new IntegrityFailed(
                         repository + " has another timeline "
                                 + file.name().timeline().number()
                                 + " than this server: two servers were promoted and gave it the same number; "
                                 + file.name() + " is kept as " + kept.name(),
-                        StoredHistory.NEW_NUMBER));
+                        StoredHistory.NEW_NUMBER)));
             }
             events.report(event(ArchiveEvent.RIVAL_PASSED, kept.name())
                     .with("why", "the repository has another timeline of this number"));
@@ -156,6 +156,7 @@ final class RepositoryPush {
             }
             if (isKept(kept)) {
                 events.report(event(ArchiveEvent.RIVAL_KEPT, kept.name()));
+                return Mono.error(KeptBeside.marking(conflict(conflict, kept)));
             }
             return Mono.error(conflict(conflict, kept));
         });

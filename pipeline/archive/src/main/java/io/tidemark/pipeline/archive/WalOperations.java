@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.base.config.ArchiveGetSettings;
 import io.tidemark.pipeline.base.config.ClusterSettings;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Builds the archiver and the fetcher of one cluster, each for any number of files. */
@@ -63,6 +66,17 @@ public final class WalOperations {
                 origin,
                 List.of(new ConfiguredRepository(
                         one.name(), Requirement.REQUIRED, one.place(), one.opening(), one.store())));
+    }
+
+    /**
+     * Archives a file of a stopped server that is rewound next. Conflicting WAL does not stop that, once each required repository has kept it: this
+     * server will write no more of it.
+     */
+    public Mono<Void> pushBeforeRewind(Origin origin, Path file) {
+        return Flux.fromIterable(site.configuration().repositories(List.of()))
+                .filter(RepositorySettings::required)
+                .transform(inTurn(one -> archiver(origin, one).push(file).onErrorComplete(KeptBeside::marks), 1))
+                .then();
     }
 
     private WalArchiver archiver(Origin origin, List<ConfiguredRepository> repositories) {

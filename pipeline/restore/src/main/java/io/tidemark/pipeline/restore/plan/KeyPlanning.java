@@ -234,7 +234,7 @@ final class KeyPlanning {
                 ? ServerLibraries.of(survey.header(), configuration)
                 : ServerLibraries.adding(survey.header(), configuration);
         List<String> replaced = known || !replay.changes().isEmpty() ? replacedConfiguration() : List.of();
-        EncryptionSettings encryption = PatroniSigns.isNode(destination, survey)
+        EncryptionSettings encryption = destination.config().isOperators() || PatroniSigns.isNode(destination, survey)
                 ? EncryptionSettings.underPatroni(keys.settings(), configuration, replaced)
                 : EncryptionSettings.of(keys.settings(), configuration, replaced);
         List<ServerSetting> settings = new ArrayList<>(libraries.settings());

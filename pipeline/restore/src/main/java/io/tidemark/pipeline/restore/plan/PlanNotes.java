@@ -105,7 +105,7 @@ final class PlanNotes {
         PatroniSigns.note(request, survey).map(SERVER::of).ifPresent(notes::add);
         if (request.destination().onto() != Destination.Onto.RENAMED_CLUSTER
                 && request.destination().standby() == null) {
-            notes.addAll(aboutOrigin(request.destination().lineage(), command));
+            notes.addAll(aboutOrigin(request.destination(), command));
         }
         return notes;
     }
@@ -125,8 +125,12 @@ final class PlanNotes {
         };
     }
 
-    private static List<Note> aboutOrigin(Destination.Lineage lineage, RestoreCommandLine command) {
-        return switch (lineage) {
+    private static List<Note> aboutOrigin(Destination destination, RestoreCommandLine command) {
+        // An operator decides itself where the server archives.
+        if (destination.config().isOperators()) {
+            return List.of();
+        }
+        return switch (destination.lineage()) {
             case COPY ->
                 Stream.concat(
                                 Stream.of(

@@ -38,6 +38,23 @@ import java.util.Set;
 final class OwnFiles {
     private static final int MAX_CONF_BYTES = 16 << 20;
 
+    /** An operator sets these, besides the settings of the plan. */
+    private static final Set<String> OF_OPERATOR = Set.of(
+            "archive_mode",
+            "archive_command",
+            "archive_library",
+            "primary_conninfo",
+            "primary_slot_name",
+            "synchronous_standby_names",
+            "recovery_min_apply_delay",
+            "recovery_target",
+            "recovery_target_lsn",
+            "recovery_target_name",
+            "recovery_target_time",
+            "recovery_target_xid",
+            "recovery_target_inclusive",
+            "recovery_target_action");
+
     private final RestorePlan plan;
     private final SafeDirectory root;
     private final Clock clock;
@@ -84,24 +101,9 @@ final class OwnFiles {
     List<Note> write() throws IOException {
         plan.config().write(plan.places().root());
         String heading = "by tidemark restore of backup " + plan.backup() + ", " + UtcTime.format(clock.instant());
-        AutoConf.Rewritten conf = AutoConf.rewrite(
-                read(RestoredPaths.AUTO_CONF.under(plan.places().root())),
-                plan.settings(),
-                InheritedSettings.unwantedIn(plan.request().destination()),
-                heading);
-        List<Note> remarks = new ArrayList<>();
-        conf.removed().forEach(line -> remarks.add(RemovedSettings.note(line, plan.settings(), plan.notes())));
-        AuthenticationFiles moved = new AuthenticationFiles(
-                plan.places().root(), plan.survey()::isAtTop, text -> remarks.add(SERVER.of(text)));
-        root.replace(RestoredPaths.AUTO_CONF, moved.in(conf.bytes()));
-        if (plan.survey().configurationNames().contains(RestoredPaths.CONF)
-                && !plan.old().files().has(RestoredPaths.CONF)) {
-            byte[] restored = read(RestoredPaths.CONF.under(plan.places().root()));
-            byte[] changed = moved.in(restored);
-            if (!Arrays.equals(restored, changed)) {
-                root.replace(RestoredPaths.CONF, changed);
-            }
-        }
+        List<Note> remarks = plan.request().destination().config().isOperators()
+                ? clearForOperator(heading)
+                : writeSettings(heading);
         String label = plan.survey().header().backupLabel();
         if (label != null) {
             root.write(RestoredPaths.BACKUP_LABEL, label.getBytes(StandardCharsets.UTF_8));
@@ -131,6 +133,46 @@ final class OwnFiles {
                         : RestoredPaths.STANDBY_SIGNAL,
                 new byte[0]);
         return remarks;
+    }
+
+    private List<Note> writeSettings(String heading) throws IOException {
+        AutoConf.Rewritten conf = AutoConf.rewrite(
+                read(RestoredPaths.AUTO_CONF.under(plan.places().root())),
+                plan.settings(),
+                InheritedSettings.unwantedIn(plan.request().destination()),
+                heading);
+        List<Note> remarks = new ArrayList<>();
+        conf.removed().forEach(line -> remarks.add(RemovedSettings.note(line, plan.settings(), plan.notes())));
+        AuthenticationFiles moved = new AuthenticationFiles(
+                plan.places().root(), plan.survey()::isAtTop, text -> remarks.add(SERVER.of(text)));
+        root.replace(RestoredPaths.AUTO_CONF, moved.in(conf.bytes()));
+        if (plan.survey().configurationNames().contains(RestoredPaths.CONF)
+                && !plan.old().files().has(RestoredPaths.CONF)) {
+            byte[] restored = read(RestoredPaths.CONF.under(plan.places().root()));
+            byte[] changed = moved.in(restored);
+            if (!Arrays.equals(restored, changed)) {
+                root.replace(RestoredPaths.CONF, changed);
+            }
+        }
+        return remarks;
+    }
+
+    /**
+     * {@code postgresql.auto.conf} wins over the operator's files. So it loses the lines that would change the recovery, or let the server archive
+     * where its origin does. A file without such lines stays as it is.
+     */
+    private List<Note> clearForOperator(String heading) throws IOException {
+        Set<String> unwanted = new HashSet<>(OF_OPERATOR);
+        plan.settings().forEach(setting -> unwanted.add(setting.name()));
+        AutoConf.Rewritten conf = AutoConf.rewrite(
+                read(RestoredPaths.AUTO_CONF.under(plan.places().root())), List.of(), unwanted, "cleared " + heading);
+        if (!conf.removed().isEmpty() || !plan.survey().hasAutoConf()) {
+            root.replace(RestoredPaths.AUTO_CONF, conf.bytes());
+        }
+        return SERVER.of(conf.removed().stream()
+                .map(line -> "postgresql.auto.conf has lost its line for " + AutoConf.name(line)
+                        + ", which is the operator's to set")
+                .toList());
     }
 
     private static byte[] read(Path file) throws IOException {

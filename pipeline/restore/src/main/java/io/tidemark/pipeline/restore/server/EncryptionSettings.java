@@ -73,6 +73,14 @@ public record EncryptionSettings(List<ServerSetting> settings, List<String> note
                                                 .collect(Collectors.joining(", "))));
     }
 
+    /** Returns the settings for encryption among these that a configuration does not have. */
+    public static List<ServerSetting> lacking(List<ServerSetting> settings, String configuration) {
+        return settings.stream()
+                .filter(one -> STRICTER.contains(one) || one.equals(new ServerSetting(WAL_ENCRYPT, "on")))
+                .filter(one -> !has(List.of(configuration), one))
+                .toList();
+    }
+
     private static boolean has(List<String> files, ServerSetting setting) {
         return AutoConf.line(setting.name(), files)
                 .map(line -> AutoConf.value(line).toLowerCase(Locale.ROOT))
