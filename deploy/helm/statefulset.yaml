@@ -47,7 +47,7 @@ spec:
             - -c
             - |
               if [ -f "$PGDATA/global/pg_control" ] || [ "$NEW_CLUSTER" = true ]; then exit 0; fi
-              exec /opt/tidemark/bin/tidemark restore --cluster prod --to "$PGDATA" --same-cluster
+              exec /opt/tidemark/bin/tidemark restore --cluster prod --to "$PGDATA" --same-cluster --quiet
           env:
             # Set this to "true" for the very first start only, when there is no backup yet.
             - { name: NEW_CLUSTER, value: "false" }

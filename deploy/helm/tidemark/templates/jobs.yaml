@@ -13,12 +13,20 @@ spec:
   timeZone: {{ $.Values.timeZone | quote }}
   suspend: {{ $own.suspend | default false }}
   concurrencyPolicy: Forbid
+  {{- if eq $verb "rehearse" }}
+  {{- /* The volume stays as long as the pod. A rehearsal stores its result in the repository. */}}
+  successfulJobsHistoryLimit: 0
+  {{- end }}
   jobTemplate:
     metadata:
       labels: {{- include "tidemark.labels" $job | nindent 8 }}
     spec:
       {{- with $own.activeDeadlineSeconds }}
       activeDeadlineSeconds: {{ int64 . }}
+      {{- end }}
+      {{- if eq $verb "rehearse" }}
+      {{- /* A failed one keeps its log, and so its volumes, for a day. */}}
+      ttlSecondsAfterFinished: 86400
       {{- end }}
       {{- if eq $verb "verify" }}
       completionMode: Indexed
