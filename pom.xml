@@ -39,7 +39,8 @@
     <google-api-client.version>2.9.2</google-api-client.version>
     <google-auth.version>1.58.0</google-auth.version>
     <google-http.version>2.2.0</google-http.version>
-    <grpc-context.version>1.70.0</grpc-context.version>
+    <protobuf.version>4.33.6</protobuf.version>
+    <grpc.version>1.85.1</grpc.version>
     <j2objc.version>3.1</j2objc.version>
     <guava.version>33.8.0-jre</guava.version>
     <sshd.version>2.20.1</sshd.version>
@@ -291,6 +292,13 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
+        <artifactId>plugin</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
         <artifactId>restore</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -319,6 +327,11 @@
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>setup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>plugin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -456,8 +469,15 @@
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
-        <artifactId>grpc-context</artifactId>
-        <version>${grpc-context.version}</version>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>

@@ -41,6 +41,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>plugin</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Only so that it is built first: it puts the client beside the jars. -->
     <dependency>
       <groupId>io.tidemark</groupId>

@@ -28,6 +28,7 @@
     <module>tools</module>
     <module>setup</module>
     <module>daemon</module>
+    <module>plugin</module>
     <module>app</module>
   </modules>
 

@@ -80,6 +80,12 @@ cloud=$lib/cloud
 [ -d "$cloud" ] || cloud=$natives
 refuse_what_others_can_change "$lib" "$lib"/* "$natives"/* "$cloud"/*
 [ "$verb" != demo ] || for jar in "$lib"/../demo/*.jar; do class_path=$class_path:$jar; done
+if [ "$verb" = cnpg ]; then
+    refuse_what_others_can_change "$lib/plugin" "$lib"/plugin/*
+    for jar in "$lib"/plugin/*.jar "$cloud"/*.jar; do class_path=$class_path:$jar; done
+    # The sidecar is the daemon, and the plugin's other processes get the options of a restore.
+    [ "$file" = sidecar ] && verb=daemon words=1 || verb=restore
+fi
 
 # Java uses the processor's instructions for digests and encryption only after its optimizing compiler has compiled the calling method. By
 # default that takes thousands of calls, and a backup took nearly twice as long. With this scale it takes 10 calls. Java ignores names that

@@ -13,6 +13,8 @@
     <unit.forks>2</unit.forks>
     <!-- The beginnings of the groups whose jars only some stores need: Azure, Google Cloud, SFTP, and shares without hard links. -->
     <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,io.grpc,io.opencensus,org.apache.sshd,net.java.dev.jna</cloud.groups>
+    <!-- The jars that only the plugin for CloudNativePG needs. -->
+    <plugin.artifacts>plugin,grpc-core,grpc-netty,grpc-stub,grpc-util,perfmark-api,animal-sniffer-annotations,netty-codec-socks,netty-handler-proxy</plugin.artifacts>
     <!-- The installed product: lib/ has the jars, and share/man the manual pages. The launcher looks for it here. -->
     <product>${project.parent.basedir}/target/tidemark</product>
     <tree>${project.basedir}/../..</tree>
@@ -89,6 +91,10 @@
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>daemon</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>plugin</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
@@ -216,6 +222,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <excludeGroupIds>${cloud.groups}</excludeGroupIds>
+              <excludeArtifactIds>${plugin.artifacts}</excludeArtifactIds>
               <outputDirectory>${product}/lib</outputDirectory>
             </configuration>
           </execution>
@@ -229,7 +236,20 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <includeGroupIds>${cloud.groups}</includeGroupIds>
+              <excludeArtifactIds>${plugin.artifacts}</excludeArtifactIds>
               <outputDirectory>${product}/lib/cloud</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>plugin-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>${plugin.artifacts}</includeArtifactIds>
+              <outputDirectory>${product}/lib/plugin</outputDirectory>
             </configuration>
           </execution>
           <!-- Native libraries, unpacked into a directory for each processor. From a jar, Java would unpack them at each start into /tmp, which

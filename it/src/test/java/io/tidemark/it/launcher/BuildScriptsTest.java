@@ -171,7 +171,8 @@ final class BuildScriptsTest {
 
         shell(
                 "cd " + DEPLOY
-                        + " && shellcheck build/* bin/tidemark-waldump compose/kms/serve && cd packages"
+                        + " && shellcheck build/* bin/tidemark-waldump compose/kms/serve"
+                        + " $(find ../pipeline/plugin/src/main/resources -type f) && cd packages"
                         + " && shellcheck -x -a archive stage image needs manual finish versions rpm/build debian/p* src/test/sh/*");
     }
 

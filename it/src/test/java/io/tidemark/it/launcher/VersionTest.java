@@ -24,8 +24,10 @@ final class VersionTest {
 
         assertThat(line).matches("tidemark \\S+ \\(commit ([0-9a-f]{12,}(, modified)?|unknown, built without git)\\)");
         String version = line.split(" ")[1];
-        assertThat(Files.readAllLines(ROOT.resolve("deploy/helm/tidemark/Chart.yaml")))
-                .contains("version: " + version, "appVersion: " + version);
+        for (String chart : new String[] {"tidemark", "tidemark-cnpg"}) {
+            assertThat(Files.readAllLines(ROOT.resolve("deploy/helm/" + chart + "/Chart.yaml")))
+                    .contains("version: " + version, "appVersion: " + version);
+        }
     }
 
     @Test

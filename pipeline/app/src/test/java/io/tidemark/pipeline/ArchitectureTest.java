@@ -43,6 +43,7 @@ final class ArchitectureTest {
 
     /** The arrows between the modules of the pipeline. A module may also use all that lie further down its arrows. */
     private static final Map<String, List<String>> ARROWS = Map.ofEntries(
+            Map.entry("plugin", List.of("daemon")),
             Map.entry("daemon", List.of("check", "rescue", "backup")),
             Map.entry("setup", List.of("check", "restore")),
             Map.entry("rescue", List.of("restore")),

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.daemon.CnpgCommand;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
 import io.tidemark.pipeline.cli.daemon.NotifyCommand;
 import io.tidemark.pipeline.cli.daemon.ScheduledBackupCommand;
@@ -128,7 +129,12 @@ public final class Commands {
      * run.
      */
     private static CommandLine commandLine(String name) {
-        Object command = name.equals("scheduled-backup") ? new ScheduledBackupCommand() : named(name);
+        Object command = switch (name) {
+            case "scheduled-backup" -> new ScheduledBackupCommand();
+            // Only this command has the plugin's jars, so no list has it.
+            case "cnpg" -> new CnpgCommand();
+            default -> named(name);
+        };
         return command == null ? commandLine() : commandLine(List.of(command));
     }
 

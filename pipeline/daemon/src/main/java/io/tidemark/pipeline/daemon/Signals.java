@@ -9,7 +9,7 @@ import java.lang.reflect.Proxy;
  * module jdk.unsupported exports. It is called by reflection, because javac warns of a direct use, and the build treats
  * warnings as errors.
  */
-final class Signals {
+public final class Signals {
     private Signals() {}
 
     /**
@@ -19,7 +19,7 @@ final class Signals {
      * @return false if this Java cannot do that, or if the process was started with the signal ignored, as {@code nohup} does. Java then
      *     leaves it ignored
      */
-    static boolean handle(String name, Runnable action) {
+    public static boolean handle(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.daemon;
 
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
+import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -14,6 +15,7 @@ import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.runtime.FileThreads;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,10 +46,17 @@ public final class DaemonCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
+        return run(context, work -> {});
+    }
+
+    /** @param other gets the daemon's work, to answer calls that come another way */
+    ExitCode run(CommandContext context, Consumer<ServedWork> other) {
+        ServedWork work = new ServedWork(kind(), context.site(), ScheduledBackupCommand.words(context));
+        other.accept(work);
         FileThreads threads = new FileThreads("daemon");
         Daemon daemon = new Daemon(
                 setup(context),
-                new ServedWork(kind(), context.site(), ScheduledBackupCommand.words(context)),
+                work,
                 threads,
                 threads,
                 context.clock(),
@@ -70,7 +79,12 @@ public final class DaemonCommand implements Verb {
                 SocketPlace.allOfThisProcess(environment),
                 context.installation().libraries(),
                 ConfigurationReader.file(options.config(), environment, directory),
-                () -> ConfigurationReader.read(options.config(), options.set(), environment, directory),
+                () -> read(context),
                 environment);
+    }
+
+    EffectiveConfiguration read(CommandContext context) {
+        GlobalOptions options = context.options();
+        return ConfigurationReader.read(options.config(), options.set(), System.getenv(), context.workingDirectory());
     }
 }

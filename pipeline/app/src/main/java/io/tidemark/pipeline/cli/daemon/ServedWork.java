@@ -21,10 +21,12 @@ import io.tidemark.pipeline.runtime.Occasion;
 import io.tidemark.pipeline.runtime.Site;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * The work of the daemon under the valid configuration: it answers calls, counts for the metrics, takes scheduled backups, and streams WAL.
@@ -51,6 +53,8 @@ final class ServedWork implements DaemonWork {
     private final Notifications notifications;
 
     private volatile @Nullable Served served;
+
+    private final Sinks.One<InForce<Service>> configured = Sinks.one();
 
     private record Served(InForce<Service> service, ServedCalls calls) {}
 
@@ -92,6 +96,7 @@ final class ServedWork implements DaemonWork {
         if (now == null) {
             InForce<Service> first = new InForce<>(next);
             served = new Served(first, new ServedCalls(first, others, notes, daemon.files()));
+            configured.emitValue(first, Sinks.EmitFailureHandler.FAIL_FAST);
         } else {
             now.service().replace(next);
         }
@@ -108,6 +113,11 @@ final class ServedWork implements DaemonWork {
         return now == null
                 ? Mono.just(new CallOutcome.Declined("the daemon has no configuration yet"))
                 : now.calls().handle(call, output);
+    }
+
+    /** Works with the service that is in force, as soon as there is one. */
+    Mono<Void> with(Function<Service, Mono<Void>> work) {
+        return configured.asMono().flatMap(service -> service.use(work));
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Compares {@code archive_command} with the command that fits this configuration, and looks for mistakes in it. */
@@ -27,6 +28,10 @@ record ArchiveCommandProbe(ArchiveCommandLine expected) {
         }
         if (command.isBlank()) {
             return List.of(failed("empty: nothing is archived, and WAL stays in pg_wal until the disk is full"));
+        }
+        Optional<Finding> ofOperator = OperatorCommand.finding(NAME, command);
+        if (ofOperator.isPresent()) {
+            return List.of(ofOperator.get());
         }
         List<String> faults = CommandLint.ofArchive(command);
         if (!faults.isEmpty()) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Judges the server's settings on which archiving, backup and restore depend. Does no I/O. */
@@ -51,6 +52,10 @@ public final class SettingProbes {
         String command = server.setting(name).orElse("");
         if (command.isBlank()) {
             return List.of(Finding.ok(name, "not set"));
+        }
+        Optional<Finding> ofOperator = OperatorCommand.finding(name, command);
+        if (ofOperator.isPresent()) {
+            return List.of(ofOperator.get());
         }
         List<String> faults = CommandLint.ofRestore(command);
         if (!faults.isEmpty()) {

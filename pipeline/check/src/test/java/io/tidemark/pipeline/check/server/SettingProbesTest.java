@@ -217,6 +217,15 @@ final class SettingProbesTest {
     }
 
     @Test
+    void archiveCommandOfCloudNativePg_withoutOurPlugin_failsWithoutAdvisingAlterSystem() {
+        assertFails(
+                States.healthy().with("archive_command", "/controller/manager wal-archive %p"),
+                "archive_command",
+                FailureKind.USAGE,
+                "add the plugin");
+    }
+
+    @Test
     void archiveCommandEmptyOrOfAnotherTool_fails() {
         assertFails(States.healthy().with("archive_command", ""), "archive_command", FailureKind.USAGE, "archive-push");
         assertFails(

@@ -83,8 +83,8 @@ final class StoreProbeTest {
 
     @Test
     void aBucketThatOverwrites_getsTheSettingAsAHint() {
-        CheckedRepository local =
-                Checked.of(fixture, "a", Requirement.REQUIRED, new OverwritingStore(fixture, OverwritingStore.Which.ALL));
+        CheckedRepository local = Checked.of(
+                fixture, "a", Requirement.REQUIRED, new OverwritingStore(fixture, OverwritingStore.Which.ALL));
         RepositoryPlace bucket = ConfigurationReader.read(
                         null, List.of("repository.a.s3.bucket=b"), Map.of(), Path.of("/"))
                 .configuration()

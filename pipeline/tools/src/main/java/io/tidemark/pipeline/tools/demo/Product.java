@@ -78,6 +78,7 @@ public final class Product {
                 copy(file, lib, Files.isExecutable(file) ? "rwxr-xr-x" : "rw-r--r--");
             }
             copyTree(original.libraries().resolve("cloud"), scratch, place + "/lib/cloud");
+            copyTree(original.libraries().resolve("plugin"), scratch, place + "/lib/plugin");
             copyTree(original.launcher().resolveSibling("../runtime").normalize(), scratch, place + "/runtime");
             return new Product(programs, launcher, configuration, scratch.root());
         } catch (IOException e) {

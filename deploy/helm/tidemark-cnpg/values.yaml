@@ -1,0 +1,29 @@
+# Install this chart once, into the operator's namespace. docs/platforms/cloudnativepg.md has a whole example.
+
+# Tidemark's image, in a registry of yours: registry.example.com/tidemark:1.3.0. A new image restarts the pods of every Cluster that uses the plugin.
+image: ""
+imagePullSecrets: []
+
+# For the half of the plugin that runs beside the operator. The operator manages no Cluster with this plugin while all its pods are away.
+replicas: 2
+resources:
+  requests: { cpu: 10m, memory: 160Mi }
+  limits: { memory: 384Mi }
+nodeSelector: {}
+tolerations: []
+
+# For Tidemark's containers in the pods of a Cluster. A backup runs in the sidecar, and Java takes a quarter of the limit for its heap.
+sidecarResources:
+  requests: { cpu: 100m, memory: 512Mi }
+  limits: { memory: 1Gi }
+
+# Each entry makes a CronJob that restores a cluster onto a volume of its own, and checks the copy.
+rehearsals: []
+#  - namespace: shop
+#    cluster: prod                 # its name in the repositories
+#    secret: tidemark
+#    image: registry.example.com/postgresql:18   # the Cluster's
+#    schedule: "0 5 * * 0"
+#    storage: 200Gi
+#
+# An entry also takes storageClassName, args, resources, serviceAccountName, user (26), and tdeSecret, which is mounted at tdePath (/projected).

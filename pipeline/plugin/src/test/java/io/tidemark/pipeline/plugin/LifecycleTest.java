@@ -1,0 +1,171 @@
+package io.tidemark.pipeline.plugin;
+
+import static io.tidemark.pipeline.plugin.PluginClient.cluster;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonParser;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcSslContexts;
+import io.tidemark.kmip.testing.Pki;
+import io.tidemark.pipeline.plugin.cluster.JsonPath;
+import io.tidemark.pipeline.plugin.operator.Lifecycle;
+import io.tidemark.pipeline.plugin.protocol.Fields;
+import io.tidemark.pipeline.plugin.protocol.PluginServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The half beside the operator, through TLS. */
+final class LifecycleTest {
+    private static final String OURS =
+            "'plugins': [{'name': 'tidemark', 'isWALArchiver': true, 'parameters': {'secret': 'keys'}}]";
+    private static final String SOURCE = "'bootstrap': {'recovery': {'source': 'old'}},"
+            + " 'externalClusters': [{'name': 'old', 'plugin': {'name': 'tidemark', 'parameters': {'secret': 'old-keys'}}}]";
+    private static final String PG_TDE = "'postgresql': {'shared_preload_libraries': ['pg_tde']}";
+    private static final String SPEC = """
+            {"containers": [{"name": "postgres", "image": "server:18", "command": ["/controller/manager"],
+                             "securityContext": {"readOnlyRootFilesystem": true}, "volumeMounts": [{"name": "pgdata", "mountPath": "/data"}]}]}""";
+
+    private static Pki pki;
+    private static PluginServer server;
+    private static PluginClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path directory, @TempDir Path all) throws IOException {
+        pki = Pki.in(all);
+        Files.copy(pki.file("server.crt"), directory.resolve("tls.crt"));
+        Files.copy(pki.file("server.key"), directory.resolve("tls.key"));
+        Files.copy(pki.file("server-selfsigned.crt"), directory.resolve("client.crt"));
+        server = PluginServer.withTls(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                directory,
+                List.of(new Lifecycle("tidemark:1", JsonPath.parse("{}")).service()),
+                failure -> String.valueOf(failure.getMessage()));
+        client = as("server-selfsigned.crt", "server.key");
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        server.close();
+    }
+
+    private static PluginClient as(String certificate, String key) throws IOException {
+        return PluginClient.withTls(
+                server.port(),
+                GrpcSslContexts.forClient()
+                        .trustManager(pki.file("ca.crt").toFile())
+                        .keyManager(
+                                pki.file(certificate).toFile(), pki.file(key).toFile())
+                        .build());
+    }
+
+    private static JsonPath patched(String specification, String object) {
+        String patch = client.call(
+                        "operator_lifecycle.v1.OperatorLifecycle/LifecycleHook",
+                        Fields.NONE.with(2, cluster(specification)).with(3, object))
+                .text(1);
+        return new JsonPath(JsonParser.parseString(patch).getAsJsonArray().get(0)).at("value");
+    }
+
+    private static JsonPath pod(String specification, Object spec) {
+        return patched(specification, "{\"kind\": \"Pod\", \"spec\": " + spec + "}");
+    }
+
+    private static JsonPath job(String specification, String role) {
+        return patched(specification, """
+                {"kind": "Job", "metadata": {"labels": {"cnpg.io/jobRole": "%s"}}, "spec": {"template": {"spec": %s}}}""".formatted(role, SPEC));
+    }
+
+    private static List<String> mounts(JsonPath container) {
+        return container.list("volumeMounts").stream()
+                .map(one -> one.text("mountPath"))
+                .toList();
+    }
+
+    @Test
+    void plugin_namesItself_onlyToTheOperatorsCertificate() throws IOException {
+        assertThat(client.call("identity.v1.Identity/GetPluginMetadata", Fields.NONE)
+                        .text(1))
+                .isEqualTo("tidemark");
+        try (PluginClient other = as("client-bob.crt", "client-bob.key")) {
+            assertThatThrownBy(() -> other.call("identity.v1.Identity/GetPluginMetadata", Fields.NONE))
+                    .isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    @Test
+    void instance_getsASidecarInTheServersImage_andOnlyTheSidecarGetsTheKeys() {
+        JsonPath pod = pod(OURS, SPEC);
+
+        assertThat(pod.list("initContainers")).map(one -> one.text("image")).containsExactly("tidemark:1", "server:18");
+        assertThat(pod.list("initContainers"))
+                .map(one -> one.text("securityContext.readOnlyRootFilesystem"))
+                .containsOnly("true");
+        assertThat(mounts(pod.list("initContainers").get(1))).contains("/data", "/plugins", "/etc/tidemark");
+        assertThat(mounts(pod.list("containers").get(0))).containsExactly("/data", "/plugins");
+        assertThat(pod.text("shareProcessNamespace")).isEqualTo("true");
+    }
+
+    /** Otherwise the operator would replace the pod again and again. */
+    @Test
+    void podThatHasPassedTheHook_isNotChangedAgain() {
+        JsonPath once = pod(OURS + ", " + PG_TDE, SPEC);
+
+        assertThat(pod(OURS + ", " + PG_TDE, once.element())).isEqualTo(once);
+    }
+
+    @Test
+    void recovery_getsTheSourcesSecret_alsoInTheServersContainer() {
+        JsonPath job = job(OURS + ", " + SOURCE, "full-recovery");
+
+        assertThat(job.list("volumes"))
+                .map(one -> one.text("secret.secretName"))
+                .contains("old-keys")
+                .doesNotContain("keys");
+        assertThat(mounts(job.list("containers").get(0))).contains("/opt/tidemark", "/etc/tidemark");
+        assertThat(pod(SOURCE, SPEC).element()).isEqualTo(JsonParser.parseString(SPEC));
+    }
+
+    @Test
+    void join_getsTheWrappers_onlyWithPgTde() {
+        assertThat(job(OURS, "join").element()).isEqualTo(JsonParser.parseString(SPEC));
+        assertThat(job(OURS + ", " + PG_TDE, "join").list("containers").get(0).list("command"))
+                .map(word -> word.element().getAsString())
+                .containsExactly("/opt/tidemark/cnpg/with-wrappers", "/controller/manager");
+    }
+
+    @Test
+    void clustersThatCannotBeProtected_areRefused_withTheReason() {
+        Map.of(
+                        OURS.replace("true", "false"),
+                        "lacks isWALArchiver",
+                        OURS.replace("'secret'", "'secert'"),
+                        "unknown parameter 'secert'",
+                        OURS.replace("'keys'", "' '"),
+                        "lacks the parameter secret",
+                        OURS.replace("'keys'", "'keys', 'cluster': 'a--b'"),
+                        "cannot be the name",
+                        OURS + ", " + SOURCE.replace("'old'", "'prod'"),
+                        "would archive under the same name",
+                        OURS + ", 'replica': {'enabled': true}",
+                        "replica cluster",
+                        OURS + ", 'replica': {'primary': 'other'}",
+                        "replica cluster",
+                        SOURCE.replace("{'source'", "{'volumeSnapshots': {}, 'source'"),
+                        "volume snapshots")
+                .forEach((specification, reason) ->
+                        assertThatThrownBy(() -> pod(specification, SPEC)).hasMessageContaining(reason));
+        assertThat(pod(OURS + ", 'replica': {'primary': 'prod'}", SPEC).list("initContainers"))
+                .hasSize(2);
+    }
+}
