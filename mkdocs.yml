@@ -105,6 +105,7 @@ nav:
       - platforms/patroni.md
       - platforms/patroni-with-a-kms.md
       - platforms/kubernetes.md
+      - platforms/cloudnativepg.md
       - platforms/ansible.md
   - Reference:
       - reference/commands.md
@@ -115,6 +116,7 @@ nav:
       - reference/limits.md
       - reference/rare-cases.md
       - reference/daemon.md
+      - reference/cloudnativepg.md
       - reference/standbys.md
       - reference/versions.md
       - reference/java.md
