@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The area "hosts" of .ci/full: the real packages on hosts that boot with systemd, and in containers. It uses common.sh.
+# The areas "hosts" and "kubernetes" of .ci/full: the real packages on hosts that boot with systemd, in containers, and in pods. It uses common.sh.
 # shellcheck disable=SC2154 # common.sh sets "cache"
 
 test_host=$PWD/deploy/packages/src/test/sh/test-host
@@ -25,10 +25,12 @@ make_older_deb() (
         mkdir -p "$cache" && cp deploy/packages/target/release/*.deb "$older_deb.new" && mv "$older_deb.new" "$older_deb"
 )
 
-# test_packages OPTION...: makes the packages, and runs their tests.
+# test_packages AREA OPTION...: makes the packages, and runs the tests of this area on them.
 test_packages() {
-    mvn -B -ntp -Ppackages -pl deploy/packages -am -Dunit.skip -Dtidemark.older-deb="$older_deb" "$@" verify &&
-        python3 .ci/reports.py areas hosts
+    local tests='io/tidemark/packages/*Test'
+    [ "$1" = hosts ] || tests="io/tidemark/packages/$1/*Test"
+    mvn -B -ntp -Ppackages -pl deploy/packages -am -Dunit.skip -Dtidemark.older-deb="$older_deb" -Dit.test="$tests" \
+        -Dfailsafe.failIfNoSpecifiedTests=false "${@:2}" verify && python3 .ci/reports.py areas "$1"
 }
 
 # Runs the contract of stores on MinIO in a container. Maven runs in the network of the engine's host, where it can fetch nothing.
@@ -46,6 +48,11 @@ test_minio_container() (
 test_hosts() {
     step 'the programs for hosts' install_host_programs &&
         step 'the package of the last release' make_older_deb &&
-        step 'area hosts' test_packages "$@" &&
+        step 'area hosts' test_packages hosts "$@" &&
         step 'MinIO in a container' test_minio_container
+}
+
+test_kubernetes() {
+    step 'the programs for hosts' install_host_programs &&
+        step 'area kubernetes' test_packages kubernetes "$@"
 }

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The packages that the build has made. */
-final class Release {
-    static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+public final class Release {
+    public static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     static final Path TARGET = ROOT.resolve("deploy/packages/target");
     /** {@code -Dtidemark.packages=DIR} lets the tests install the packages of another build. */
     static final Path PACKAGES = Path.of(System.getProperty("tidemark.packages", TARGET + "/release"));
 
-    static final String VERSION = System.getProperty("tidemark.version");
+    public static final String VERSION = System.getProperty("tidemark.version");
 
     private Release() {}
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * A new Debian host that has booted with systemd, and whose PostgreSQL 15 runs. It has no Java, no source tree and no network but its own
  * loopback, and disappears with all its processes when it is closed. The script {@code test-host} says more.
  */
-final class TestHost implements AutoCloseable {
+public final class TestHost implements AutoCloseable {
     private static final Path SCRIPT = Release.ROOT.resolve("deploy/packages/src/test/sh/test-host");
     private static final String SECONDS = "600";
 
@@ -35,7 +35,7 @@ final class TestHost implements AutoCloseable {
     private final Thread removal = new Thread(this::remove);
 
     /** The exit code and the output of a command. */
-    record Outcome(int code, String said) {
+    public record Outcome(int code, String said) {
         String success(String command) {
             assertThat(code).as("%s%n%s", command, said).isZero();
             return said;
@@ -52,7 +52,7 @@ final class TestHost implements AutoCloseable {
      *
      * @param mounts files of this machine that the host can read, each as {@code FROM:TO}
      */
-    static TestHost start(String... mounts) throws IOException {
+    public static TestHost start(String... mounts) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs: root, for a host of its own");
         assumeTrue(Files.isExecutable(Path.of("/usr/sbin/debootstrap")), "needs: debootstrap, for a Debian host");
         TestHost host = new TestHost(
@@ -86,7 +86,7 @@ final class TestHost implements AutoCloseable {
     }
 
     /** Returns where this machine has the host's {@code /shared}. */
-    Path shared() {
+    public Path shared() {
         return directory.resolve("shared");
     }
 
@@ -112,14 +112,14 @@ final class TestHost implements AutoCloseable {
     }
 
     /** Runs lines of bash as root, in {@code /root}, until one fails. */
-    Outcome run(String command) throws IOException {
+    public Outcome run(String command) throws IOException {
         Outcome outcome = script("run", List.of("timeout", "-k", "5", SECONDS, "bash", "-ec", command));
         System.out.println(Instant.now() + " " + directory.getFileName() + " $ " + command + "\n" + outcome.said());
         return outcome;
     }
 
     /** Does the same, and returns the output. The lines must succeed. */
-    String succeed(String command) throws IOException {
+    public String succeed(String command) throws IOException {
         return run(command).success(command);
     }
 
@@ -151,7 +151,7 @@ final class TestHost implements AutoCloseable {
     }
 
     /** Runs a command as root again and again until it succeeds. */
-    void awaitSuccess(String command) throws IOException {
+    public void awaitSuccess(String command) throws IOException {
         succeed(repeated(command));
     }
 
@@ -160,11 +160,11 @@ final class TestHost implements AutoCloseable {
                 + "; do [ $SECONDS -lt 300 ] || { echo \"waited in vain: $said\"; exit 1; }; sleep 1; done";
     }
 
-    void write(String file, String text) throws IOException {
+    public void write(String file, String text) throws IOException {
         succeed("mkdir -p $(dirname " + file + ") && printf %s " + quoted(text) + " >" + file);
     }
 
-    static String quoted(String word) {
+    public static String quoted(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 

@@ -37,6 +37,8 @@ final class ManualCommandsTest {
         tried.addAll(ManualPages.runElsewhere().keySet());
 
         List<String> untried = commands()
+                // CloudNativePgTest types each block of this page.
+                .filter(code -> !code.place().startsWith("docs/platforms/cloudnativepg.md"))
                 .filter(code -> !ManualTest.isInTheStory(code.place()))
                 .filter(code -> !tried.contains(code.text()) && !isOnlyNamed(code, tried))
                 .map(code -> code.place() + ": " + code.text())
