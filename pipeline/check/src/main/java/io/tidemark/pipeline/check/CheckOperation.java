@@ -248,7 +248,7 @@ public final class CheckOperation {
                         local,
                         state.wal(),
                         repositories,
-                        new UnstoredCommits(site, cluster)::oldest,
+                        new UnstoredAge(site, cluster)::oldest,
                         Mono.delay(patience(), site.cpu()).cache(),
                         site.clock()));
         for (CheckedRepository repository : repositories) {

@@ -150,7 +150,7 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
                 .orElse(null);
         Observation.Unstored unstored = wal == null
                 ? null
-                : awaitOptional(new UnstoredCommits(site, cluster).oldest(seen)).orElse(null);
+                : awaitOptional(new UnstoredAge(site, cluster).oldest(seen)).orElse(null);
         FillingStatus filling = wal == null ? null : FillingStatus.at(requireNonNull(cluster.dataDirectory()), now);
         return Health.of(new Observation(
                 Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal, filling), seen, unstored, List.of()));

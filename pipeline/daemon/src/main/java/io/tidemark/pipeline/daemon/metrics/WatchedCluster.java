@@ -6,7 +6,7 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
-import io.tidemark.pipeline.check.UnstoredCommits;
+import io.tidemark.pipeline.check.UnstoredAge;
 import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.sheet.SheetOperation;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
@@ -65,7 +65,7 @@ public record WatchedCluster(
                         Mono.defer(() -> new KeyWatch(site, cluster).ask()),
                         sequential(() -> new SheetOperation(site, cluster).standing())
                                 .flatMap(Mono::justOrEmpty),
-                        seen -> new UnstoredCommits(site, cluster).oldest(seen),
+                        seen -> new UnstoredAge(site, cluster).oldest(seen),
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->
                                         new Place(site.archive(cluster, repository), directory(cluster, repository)))

@@ -16,16 +16,19 @@ import java.util.Map;
 import reactor.core.publisher.Mono;
 
 /** Looks for commits that no required repository has. */
-public record UnstoredCommits(Site site, ClusterSettings cluster) {
+public record UnstoredAge(Site site, ClusterSettings cluster) {
     /** Emits the age of the oldest one. Empty without an RPO, and unless the primary is on this host. Never fails. */
     public Mono<Observation.Unstored> oldest(List<Observation.Repository> seen) {
+        if (cluster.check().rpo() == null) {
+            return Mono.empty();
+        }
         Map<String, RecoveryWindow> windows = new HashMap<>();
         seen.forEach(one -> one.window().ifPresent(window -> windows.put(one.name(), window)));
         List<String> required = seen.stream()
                 .filter(Observation.Repository::isRequired)
                 .map(Observation.Repository::name)
                 .toList();
-        return Mono.justOrEmpty(cluster.check().rpo() == null ? null : cluster.dataDirectory())
+        return Mono.justOrEmpty(cluster.dataDirectory())
                 .filter(directory -> !Files.notExists(directory.resolve(PgControl.PATH)))
                 .flatMap(directory -> new WalOperations(site, cluster)
                         .fetcher(Origin.find(directory, directory), required)
