@@ -172,7 +172,7 @@ final class BuildScriptsTest {
         shell(
                 "cd " + DEPLOY
                         + " && shellcheck build/* bin/tidemark-waldump compose/kms/serve"
-                        + " $(find ../pipeline/plugin/src/main/resources -type f) && cd packages"
+                        + " $(find ../pipeline/plugin/src/main/resources -type f ! -name '*.txt') && cd packages"
                         + " && shellcheck -x -a archive stage image needs manual finish versions rpm/build debian/p* src/test/sh/*");
     }
 

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.plugin.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.failure.SystemWords;
