@@ -6,9 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
-import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.LayoutBase;
-import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.tidemark.pipeline.runtime.report.Printable;
 import java.nio.charset.StandardCharsets;
@@ -30,15 +28,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         if (!Boolean.getBoolean(SWITCH) || System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
-        encoder.setContext(logs);
-        encoder.setCharset(StandardCharsets.UTF_8);
-        encoder.setLayout(new Line());
-        encoder.start();
-        ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
+        Line stderr = new Line();
         stderr.setContext(logs);
-        stderr.setTarget("System.err");
-        stderr.setEncoder(encoder);
         stderr.start();
         logs.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(stderr);
         logs.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
@@ -56,12 +47,17 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * The time in the host's zone, the level, the message, the exception that a library may have added, and the fields as
-     * {@code name=value}. No stack trace.
+     * Writes the time in the host's zone, the level, the message, the exception that a library may have added, and the fields as
+     * {@code name=value}, but no stack trace. Logback's own appender for the console would make each command load fifteen more classes.
      */
-    static final class Line extends LayoutBase<ILoggingEvent> {
+    static final class Line extends AppenderBase<ILoggingEvent> {
         @Override
-        public String doLayout(ILoggingEvent event) {
+        protected void append(ILoggingEvent event) {
+            System.err.writeBytes(doLayout(event).getBytes(StandardCharsets.UTF_8));
+            System.err.flush();
+        }
+
+        String doLayout(ILoggingEvent event) {
             StringJoiner fields = new StringJoiner(" ");
             if (event.getKeyValuePairs() != null) {
                 event.getKeyValuePairs().forEach(field -> fields.add(field.key + "=" + field.value));
