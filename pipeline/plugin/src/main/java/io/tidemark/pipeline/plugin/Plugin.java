@@ -2,6 +2,7 @@ package io.tidemark.pipeline.plugin;
 
 import io.tidemark.pipeline.base.failure.Detour;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
+import io.tidemark.pipeline.plugin.cluster.PodPaths;
 import io.tidemark.pipeline.plugin.operator.Lifecycle;
 import io.tidemark.pipeline.plugin.protocol.PluginServer;
 import io.tidemark.pipeline.plugin.protocol.Service;
@@ -41,7 +42,7 @@ public record Plugin(Site site, Function<Throwable, String> words, Consumer<Stri
      * @param options those with which a command finds the configuration
      */
     public PluginServer besideInstance(Path sockets, Path data, List<String> options, WalCalls.Daemon daemon) {
-        EarlierAttempts.end(data);
+        EarlierAttempts.end(data, Path.of(PodPaths.TABLESPACES));
         Launcher launcher = new Launcher(site.launcher(), options, data);
         return PluginServer.onSocket(
                 sockets.resolve(Service.PLUGIN),

@@ -4,6 +4,7 @@ package io.tidemark.pipeline.plugin.cluster;
 public final class PodPaths {
     public static final String SOCKETS = "/plugins";
     public static final String DATA = "/var/lib/postgresql/data/pgdata";
+    public static final String TABLESPACES = "/var/lib/postgresql/tablespaces";
     public static final String SERVER_SOCKET = "/controller/run";
 
     /** A copy of Tidemark's installation. It has the same path as in Tidemark's image, for which the class data are made. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,20 +18,49 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes what earlier attempts of the same Job have restored. The operator renames such a data directory to {@code pgdata_TIME}, so a Job
- * that fails a few times would fill the volume. Only a directory with this Cluster's mark is removed. The methods block.
+ * that fails a few times would fill the volume. It leaves the tablespaces alone, also after it has deleted a half-restored data directory, and
+ * no restore writes over those. Only what has this Cluster's mark is removed. The methods block.
  *
+ * @param tablespaces the directory that has the volume of each tablespace
  * @param cluster the uid of the Cluster
  */
-public record EarlierAttempts(Path data, String cluster) {
+public record EarlierAttempts(Path data, Path tablespaces, String cluster) {
     /** A backup leaves out the files whose names begin like this. */
     private static final String MARK = "pgsql_tmp.tidemark-recovery";
 
     /** Call this when the instance starts. From then on, its data directory is more than a copy of a backup. */
-    public static void end(Path data) {
+    public static void end(Path data, Path tablespaces) {
         try {
+            for (Path volume : entries(tablespaces)) {
+                Files.deleteIfExists(volume.resolve(MARK));
+            }
             Files.deleteIfExists(data.resolve(MARK));
         } catch (IOException e) {
-            throw new PostgresFailed("cannot remove " + data.resolve(MARK) + ": " + SystemWords.of(e), e);
+            throw new PostgresFailed("cannot remove the file " + MARK + ": " + SystemWords.of(e), e);
+        }
+    }
+
+    /** Empties the tablespaces of earlier attempts, and marks those that are empty. Call this before the restore. */
+    void claimTablespaces() {
+        try {
+            for (Path volume : entries(tablespaces)) {
+                Path location = volume.resolve("data");
+                if (isMarked(volume)) {
+                    removeTree(location, location);
+                } else if (entries(location).isEmpty()) {
+                    Files.writeString(volume.resolve(MARK), cluster);
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new PostgresFailed("cannot prepare the volumes in " + tablespaces + ": " + SystemWords.of(e), e);
+        }
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        } catch (NoSuchFileException absent) {
+            return List.of();
         }
     }
 
@@ -74,16 +104,6 @@ public record EarlierAttempts(Path data, String cluster) {
         if (Files.isSymbolicLink(wal)) {
             // The link still has the name from before the operator renamed the directory.
             removeTree(Path.of(Files.readSymbolicLink(wal) + suffix), null);
-        }
-        if (Files.isDirectory(directory.resolve("pg_tblspc"))) {
-            try (Stream<Path> links = Files.list(directory.resolve("pg_tblspc"))) {
-                for (Path link : links.filter(Files::isSymbolicLink)
-                        .filter(Files::exists)
-                        .toList()) {
-                    Path tablespace = link.toRealPath();
-                    removeTree(tablespace, tablespace);
-                }
-            }
         }
         removeTree(directory, directory.resolve(MARK));
         removeTree(directory, null);

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.plugin.cluster.ArchiveChoice;
 import io.tidemark.pipeline.plugin.cluster.ClusterObject;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
 import io.tidemark.pipeline.plugin.cluster.Parameters;
+import io.tidemark.pipeline.plugin.cluster.PodPaths;
 import io.tidemark.pipeline.plugin.protocol.Fields;
 import io.tidemark.pipeline.plugin.protocol.Service;
 import io.tidemark.pipeline.repository.catalog.Systems;
@@ -63,9 +64,11 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
                         "spec.bootstrap.recovery.source names no external cluster with Tidemark's plugin"));
         cluster.archive().filter(own -> own.secret().equals(source.secret())).ifPresent(this::requireUnused);
         JsonPath target = cluster.json().at("spec.bootstrap.recovery.recoveryTarget");
-        EarlierAttempts attempts = new EarlierAttempts(data, cluster.json().text("metadata.uid"));
+        EarlierAttempts attempts = new EarlierAttempts(
+                data, Path.of(PodPaths.TABLESPACES), cluster.json().text("metadata.uid"));
         attempts.remove()
                 .forEach(removed -> log.accept("removed " + removed + ", which an earlier attempt has restored"));
+        attempts.claimTablespaces();
         try (Restore restore =
                 new Restore(site, source.cluster(), order(source, target), new Answers(source.parameters(), log))) {
             Restore.Planned planned = restore.plan(RunMode.APPLY);
