@@ -4,8 +4,9 @@ import static io.tidemark.packages.kubernetes.Operator.ROWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Map;
 
 /** The life of one Cluster with three instances, as the manual leads through it. A client writes all the time, and notes its commits. */
 final class ClusterStory {
@@ -19,6 +20,9 @@ final class ClusterStory {
             """.formatted(Node.MARK);
 
     private static final String SERVER = "  postgresql:\n";
+    private static final String MORE_VOLUMES =
+            "  walStorage: { size: 10Gi }\n  tablespaces: [{ name: fast, owner: { name: app }, storage: { size: 10Gi } }]\n";
+    private static final String TIME = "targetTime: \"2026-11-22T15:00:00Z\"";
     private static final String QUICK_CHECKPOINTS = "checkpoint: fast";
 
     private final Operator operator;
@@ -45,11 +49,16 @@ final class ClusterStory {
     private void loseEverythingAndRecover() throws IOException {
         String time = operator.sql("service/prod-rw", "SELECT to_json(now()) #>> '{}'");
         String then = operator.sql("service/prod-rw", ROWS);
+        Map<String, String> others = server == Node.Server.PLAIN ? otherTargets(then) : Map.of();
         withClient(() -> {});
         String end = requireSameRowsEverywhere();
         loseTheNamespace();
         requireRefusals();
-        recover("recovered", text -> text.replace("2026-11-22T15:00:00Z", time), then);
+        recover("recovered", "targetTime: \"" + time + "\"", then);
+        int number = 0;
+        for (Map.Entry<String, String> target : others.entrySet()) {
+            recover("other-" + ++number, target.getKey(), target.getValue());
+        }
         recoverThroughAnOutage(end);
         if (server == Node.Server.PG_TDE) {
             assertThat(operator.node().plainText()).isEmpty();
@@ -58,12 +67,35 @@ final class ClusterStory {
         }
     }
 
+    /** Returns the other kinds of {@code recoveryTarget}, each with the rows that it leads to. */
+    private Map<String, String> otherTargets(String before) throws IOException {
+        String primary = operator.primary("prod");
+        Map<String, String> rows = new LinkedHashMap<>();
+        assertThat(operator.backup("prod", "immediate", "primary", QUICK_CHECKPOINTS))
+                .startsWith("completed");
+        String label = operator.type("kubectl get backup immediate -o jsonpath={.status.backupId}");
+        rows.put("backupID: " + label + ", targetImmediate: true", before);
+        String delete = "DELETE FROM ledger WHERE n = (SELECT min(n) FROM ledger) RETURNING pg_current_xact_id()";
+        operator.sql(primary, delete);
+        operator.sql(primary, "SELECT pg_create_restore_point('release')");
+        rows.put("backupID: " + label + ", targetName: release", operator.sql(primary, ROWS));
+        operator.sql(primary, delete);
+        String position = operator.sql(primary, "SELECT pg_logical_emit_message(false, 'test', '')");
+        rows.put("targetLSN: " + position, operator.sql(primary, ROWS));
+        operator.sql(primary, "CHECKPOINT");
+        operator.sql(primary, delete);
+        String last = operator.sql(primary, ROWS);
+        rows.put(
+                "backupID: " + label + ", exclusive: true, targetXID: \"" + operator.sql(primary, delete) + "\"", last);
+        return rows;
+    }
+
     private void create() throws IOException {
         operator.type(page.block("head -c 32"));
         operator.makeNamespace();
         // A commit that the client has noted must survive the loss of the primary.
         String cluster = page.block("cat > prod.yaml")
-                .replace(SERVER, SERVER + "    synchronous: { method: any, number: 1 }\n")
+                .replace(SERVER, MORE_VOLUMES + SERVER + "    synchronous: { method: any, number: 1 }\n")
                 .replace("  instances: 3\n", "  instances: 3\n  smartShutdownTimeout: 5\n");
         String alone = cluster.replace("instances: 3", "instances: 1").replaceAll("    synchronous.*\n", "");
         if (server == Node.Server.PG_TDE) {
@@ -76,10 +108,11 @@ final class ClusterStory {
         }
         operator.type(server == Node.Server.PG_TDE ? encrypting(cluster) : cluster);
         operator.awaitHealthy("prod", 3);
+        operator.awaitSql("prod-1", "SELECT count(*) FROM pg_tablespace WHERE spcname = 'fast'", "1");
         // pg_tde does not encrypt the values that ANALYZE puts into pg_statistic.
         operator.sql(
                 "prod-1",
-                "SET ROLE app; CREATE TABLE ledger (n int PRIMARY KEY, note text); ALTER TABLE ledger ALTER note SET STATISTICS 0;"
+                "SET ROLE app; CREATE TABLE ledger (n int PRIMARY KEY, note text) TABLESPACE fast; ALTER TABLE ledger ALTER note SET STATISTICS 0;"
                         + " INSERT INTO ledger SELECT -n, " + Node.MARK + " FROM generate_series(1, 20000) n");
     }
 
@@ -223,6 +256,7 @@ final class ClusterStory {
     private String recovery(String name) {
         String lines = page.block("cat > recovered.yaml")
                 .replace("recovered", name)
+                .replace(SERVER, MORE_VOLUMES + SERVER)
                 .replaceAll("kubectl -n shop wait.*\n", "");
         return server == Node.Server.PG_TDE ? encrypting(lines) : lines;
     }
@@ -244,8 +278,8 @@ final class ClusterStory {
         }
     }
 
-    private void recover(String name, UnaryOperator<String> change, String rows) throws IOException {
-        operator.type(change.apply(recovery(name)));
+    private void recover(String name, String target, String rows) throws IOException {
+        operator.type(recovery(name).replace(TIME, target));
         requireRecovered(name, rows);
     }
 
@@ -273,7 +307,8 @@ final class ClusterStory {
         assertThat(operator.type("kubectl get cluster latest")).doesNotContain("healthy");
         operator.type("iptables -D " + outage);
         requireRecovered("latest", rows);
-        assertThat(operator.type("find /var/volumes -maxdepth 2 -name 'pgdata_*'"))
+        assertThat(operator.type(
+                        "find /var/volumes -maxdepth 2 -name 'pgdata_*' -o -name 'pg_wal_*' -o -name 'data_*'"))
                 .isEmpty();
     }
 

@@ -31,7 +31,9 @@ record Node(TestHost host, String major) implements AutoCloseable {
         List<String> all = new ArrayList<>(List.of(mounts));
         all.add(programs() + ":/k8s");
         all.add(Release.ROOT + "/deploy/compose/kms:/kms");
+        // A chart has a link to the alerts.
         all.add(Release.ROOT + "/deploy/helm:/root/deploy/helm");
+        all.add(Release.ROOT + "/deploy/monitoring:/root/deploy/monitoring");
         if (server == Server.PG_TDE) {
             all.add(prefix + ":" + prefix);
         }
