@@ -114,6 +114,7 @@ nav:
       - reference/exit-codes.md
       - reference/metrics.md
       - reference/limits.md
+      - reference/stores.md
       - reference/rare-cases.md
       - reference/daemon.md
       - reference/cloudnativepg.md
