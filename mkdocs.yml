@@ -118,6 +118,7 @@ nav:
       - reference/daemon.md
       - reference/cloudnativepg.md
       - reference/standbys.md
+      - reference/pg_tde.md
       - reference/versions.md
       - reference/java.md
       - reference/tested.md
