@@ -57,14 +57,11 @@ import picocli.CommandLine.Spec;
                 "Restores a base backup into a data directory, and configures point-in-time recovery. PostgreSQL recovers to"
                         + " the target when you start it.",
         footer = {
-            "tidemark restore --in-place --dry-run                         the plan only; the server may run",
-            "tidemark restore --in-place --time \"2026-11-22 15:00:00+01\"    production, where it was",
-            "tidemark restore --in-place --instant                         open before all files are there",
-            "tidemark restore --to /srv/pg --time \"2026-11-22 15:00:00+01\" --action promote",
-            "tidemark restore --to /srv/pg --before 'delete from shop.orders' --since '2 hours ago'",
-            "tidemark restore --to /srv/pg --before 'drop table shop.orders' --start",
-            "tidemark restore --to /srv/pg --standby --primary 'host=db1 user=replicator' --slot db2",
-            "tidemark restore --to /srv/pg --name before-drop --tablespace-map /mnt/ts=/srv/ts"
+            "tidemark restore --in-place --dry-run                          the plan only; the server may run",
+            "tidemark restore --in-place --time '10 minutes ago' --start    production goes back",
+            "tidemark restore --to /srv/copy --before 'drop table orders'   a copy from before an accident",
+            "tidemark restore --cluster main --become staging --start       staging gets production's data",
+            "tidemark restore --to /srv/pg --standby --primary host=db1     a new standby"
         })
 public final class RestoreCommand implements Verb, GroupedOptions {
     @Mixin

@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
 /** The options of {@code restore}. {@link #request} turns them into a request, and refuses options that do not fit together. */
 final class RestoreOptions {
     static final List<GroupedOptions.Group> GROUPS = List.of(
-            new GroupedOptions.Group("Common options", "to in-place time before start dry-run yes"),
+            new GroupedOptions.Group(
+                    "Common options", "to in-place time before start dry-run yes delta standby become"),
             new GroupedOptions.Group(
                     "Other targets",
                     "latest immediate name xid lsn since exclusive action at-least allow-invalid-database"),
@@ -30,11 +31,11 @@ final class RestoreOptions {
                     "The backup and the WAL",
                     "backup repository timeline system-identifier branch repository-as-of database allow-incomplete-backup"),
             new GroupedOptions.Group(
-                    "The restored server", "same-cluster become with-config config-dir tablespace-map pg-bin port log"),
+                    "The restored server", "same-cluster with-config config-dir tablespace-map pg-bin port log"),
             new GroupedOptions.Group(
-                    "Over an old cluster", "delta wal-from without-old-wal assume-stopped empty-other-databases"),
+                    "Over an old cluster", "wal-from without-old-wal assume-stopped empty-other-databases"),
             new GroupedOptions.Group("Instant recovery", "instant no-fill without-claim"),
-            new GroupedOptions.Group("A standby", "standby primary slot"),
+            new GroupedOptions.Group("With --standby", "primary slot"),
             new GroupedOptions.Group("Disaster recovery", "take-over root trust-saved despite-notice"),
             new GroupedOptions.Group(
                     "Keys of pg_tde",
