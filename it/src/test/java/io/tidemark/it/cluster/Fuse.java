@@ -34,22 +34,23 @@ public final class Fuse implements AutoCloseable {
 
     private final Cluster cluster;
     private final Programs programs;
-    private final boolean isRoot;
 
     /** Skips the test if this host has no FUSE. */
     public Fuse(Cluster cluster) throws IOException {
-        assumeTrue(isPossible(), "needs: /dev/fuse, fusermount3, and a build with libfuse3-dev");
         this.cluster = cluster;
-        Account account = cluster.programs().account();
-        this.isRoot = !account.prefix().isEmpty();
         // The file system and its filler must be children of the command, not of a Java process that other tests share.
-        Programs own = cluster.inOwnProcesses();
-        if (!isRoot) {
-            programs = own;
-            return;
+        this.programs = allow(cluster.directory(), cluster.inOwnProcesses());
+    }
+
+    /** Returns programs that can mount below a directory, until {@link #release}. Skips the test if this host has no FUSE. */
+    public static Programs allow(Path below, Programs programs) throws IOException {
+        assumeTrue(isPossible(), "needs: /dev/fuse, fusermount3, and a build with libfuse3-dev");
+        Account account = programs.account();
+        if (account.prefix().isEmpty()) {
+            return programs;
         }
-        String directory = cluster.directory().toString();
-        String node = cluster.directory().resolve("fuse").toString();
+        String directory = below.toString();
+        String node = below.resolve("fuse").toString();
         assumeTrue(
                 Mounts.succeeds("mknod", "-m", "666", node, "c", "10", "229")
                         && Mounts.succeeds("mount", "--rbind", directory, directory)
@@ -59,7 +60,7 @@ public final class Fuse implements AutoCloseable {
                 List.of("unshare", "--mount", "--propagation=unchanged", "sh", "-c", WITH_DEVICE, node));
         // fusermount3 is a set-user-ID program.
         account.prefix().stream().filter(word -> !word.equals("--no-new-privs")).forEach(prefix::add);
-        programs = own.as(new Account(account.uid(), prefix));
+        return programs.as(new Account(account.uid(), prefix));
     }
 
     public static boolean isPossible() {
@@ -172,17 +173,22 @@ public final class Fuse implements AutoCloseable {
     /** Kills all file systems of the cluster, and removes their mounts. */
     @Override
     public void close() throws IOException {
-        processesIn(cluster.directory()).stream()
+        release(cluster.directory(), programs);
+    }
+
+    /** Does the same for the directory and the programs of {@link #allow}. */
+    public static void release(Path directory, Programs programs) throws IOException {
+        processesIn(directory).stream()
                 .filter(process -> process.info().command().orElse("").endsWith("/tidemark-fs"))
                 .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()).toList().stream())
                 .forEach(ProcessHandle::destroyForcibly);
-        for (Path point : Mounts.below(cluster.directory())) {
+        for (Path point : Mounts.below(directory)) {
             if (point.endsWith(FillingDirectory.NAME + "/mount")) {
                 Mounts.succeeds("fusermount3", "-uz", point.toString());
             }
         }
-        if (isRoot) {
-            Mounts.succeeds("umount", "--lazy", cluster.directory().toString());
+        if (!programs.account().prefix().isEmpty()) {
+            Mounts.succeeds("umount", "--lazy", directory.toString());
         }
     }
 }
