@@ -114,6 +114,7 @@ nav:
       - reference/exit-codes.md
       - reference/metrics.md
       - reference/limits.md
+      - reference/restores.md
       - reference/rare-cases.md
       - reference/daemon.md
       - reference/cloudnativepg.md
@@ -124,6 +125,7 @@ nav:
   - Internals:
       - ARCHITECTURE.md
       - internals/subsystems.md
+      - internals/restore.md
       - internals/instant.md
       - The repository format: FORMAT.md
       - The manifest: internals/manifest.md

@@ -32,8 +32,9 @@ final class ManualCommandsTest {
                 .filter(code -> ManualTest.isInTheStory(code.place()))
                 .map(Code::text)
                 .collect(Collectors.toCollection(TreeSet::new));
-        WholeRunsTest.PAGES.forEach(page ->
-                ManualPages.steps(page).forEach(step -> tried.add(step.code().text())));
+        Stream.concat(WholeRunsTest.PAGES.stream(), RecoveryRunsTest.PAGES.stream())
+                .forEach(page -> ManualPages.steps(page)
+                        .forEach(step -> tried.add(step.code().text())));
         tried.addAll(ManualPages.runElsewhere().keySet());
 
         List<String> untried = commands()

@@ -3,6 +3,7 @@ package io.tidemark.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.child.PostgresClients;
+import io.tidemark.it.cluster.Fuse;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.tools.scratch.Account;
 import io.tidemark.pipeline.tools.scratch.ChildServer;
@@ -43,14 +44,15 @@ final class ManualHost implements AutoCloseable {
     private final ScratchDirectory scratch;
     private final Path root;
     private final Path launcher;
-    private final Programs programs;
     private final Programs asCaller;
     private final String user;
 
     /** {@code restore --start} refuses a port that is in use, even if the server will only name its socket after it. */
     private final String portOfCopies = Integer.toString(ChildServer.freePort());
 
+    private Programs programs;
     private boolean isNew;
+    private boolean mayMount;
 
     ManualHost(TestEnvironment environment, Layout layout) throws IOException {
         this(environment, layout, Map.of());
@@ -100,6 +102,17 @@ final class ManualHost implements AutoCloseable {
         Path file = root.resolve("bin").resolve(name);
         Files.writeString(file, "#!/bin/sh\n" + script);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /** Starts Java anew for each later command. Only then do its two streams arrive in the order of a terminal. */
+    void useOwnProcesses(TestEnvironment environment) {
+        programs = programs.with(environment.realJava());
+    }
+
+    /** Lets later commands mount with FUSE. They need processes of their own, because the file system is their child. */
+    void allowMounts() throws IOException {
+        programs = Fuse.allow(root, programs);
+        mayMount = true;
     }
 
     /** Returns whether the first machine has been replaced by this one. */
@@ -198,9 +211,11 @@ final class ManualHost implements AutoCloseable {
         return outcome;
     }
 
-    /** Replaces the paths of this machine by those of the manual. */
+    /** Replaces the paths and the user of this machine by those of the manual. */
     String asInTheManual(String output) {
-        return output.replace(launcher.toString(), "/usr/bin/tidemark").replace(root.toString(), "");
+        return output.replace(launcher.toString(), "/usr/bin/tidemark")
+                .replace(root.toString(), "")
+                .replace("user=" + user, "user=postgres");
     }
 
     private static Programs.Outcome succeed(String command, Programs.Outcome outcome) {
@@ -237,12 +252,15 @@ final class ManualHost implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (String data : List.of(DATA, "/var/lib/postgresql/18/main", "/srv/copy", "/srv/some")) {
+        for (String data : List.of(DATA, "/var/lib/postgresql/18/main", "/srv/copy", "/srv/some", "/srv/staging")) {
             if (Files.exists(path(data + "/postmaster.pid"))) {
                 programs.run(List.of("pg_ctl", "stop", "-m", "immediate", "-D", place(data)), path("/run/"), LIMIT);
             }
         }
         programs.run(List.of("tidemark", "daemon", "stop"), path("/run/"), LIMIT);
+        if (mayMount) {
+            Fuse.release(root, programs);
+        }
         ScratchDirectory.delete(root);
     }
 }

@@ -37,12 +37,12 @@ final class ManualTest {
             "docs/operate/repositories.md: Add",
             "docs/operate/repositories.md: Tidy",
             "docs/operate/expiry.md: The commands",
-            "docs/recover/restore.md: Restore and",
+            "docs/recover/restore.md: What can be restored",
             "docs/recover/restore.md: In place",
             "docs/recover/copies.md: Make a copy",
             "docs/recover/restore.md: Over a stopped cluster",
             "docs/recover/restore.md: Single databases",
-            "docs/recover/copies.md: When",
+            "docs/recover/copies.md: When the copy",
             "docs/recover/disaster-recovery.md: Step by step");
 
     /** Sections that are the same for both layouts. They are tested with only one of them, to save time. */
@@ -54,7 +54,7 @@ final class ManualTest {
             "docs/operate/expiry.md",
             "docs/recover/restore.md: Over a stopped cluster",
             "docs/recover/restore.md: Single databases",
-            "docs/recover/copies.md: When");
+            "docs/recover/copies.md: When the copy");
 
     private static final String ACCIDENT = "2026-11-27 02:59:00+01:00";
     private static final Pattern ROOT = Pattern.compile("\\broot: ([0-9a-f]{32})\\b");
@@ -154,9 +154,6 @@ final class ManualTest {
             addToCluster(host, "retention: { keep-daily: 1 }");
         } else if (command.startsWith("tidemark restore --in-place") && command.endsWith("--dry-run")) {
             dropOrders(host);
-        } else if (command.startsWith("tidemark restore --to /srv/copy")) {
-            dropOrders(host);
-            archiveEverything(host);
         } else if (command.startsWith("tidemark restore --to /srv/some")) {
             moment = now(host);
             host.ask("archive", "CREATE TABLE later AS SELECT 1");

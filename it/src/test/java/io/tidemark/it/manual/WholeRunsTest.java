@@ -186,7 +186,7 @@ final class WholeRunsTest {
     }
 
     /** Real hosts have the same paths. Here a file from the other host needs new ones, except for the repository and the primary. */
-    private static void takeOwnPaths(ManualHost host, ManualHost other, String file) {
+    static void takeOwnPaths(ManualHost host, ManualHost other, String file) {
         host.run("sed -i -E '/primary_conninfo/!s,%s/(etc|var),%s/\\1,g' %s"
                 .formatted(other.path("/run").getParent(), host.path("/run").getParent(), file));
     }

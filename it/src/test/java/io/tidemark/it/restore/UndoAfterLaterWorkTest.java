@@ -147,7 +147,7 @@ final class UndoAfterLaterWorkTest {
         // The manual shows a cluster without pg_tde, whose script needs one privilege less.
         String privileges = "session_replication_role" + (bench.cluster.isEncrypted() ? ", temp_file_limit" : "");
         assertThat(ShownOutput.lasting(written.output()))
-                .containsAll(ShownOutput.of(page, "Undo one transaction").stream()
+                .containsAll(ShownOutput.of(page, "An UPDATE of a table that is in use").stream()
                         .map(line -> line.replace("session_replication_role", privileges))
                         .toList());
         assertThat(ShownOutput.lasting(refused.said()))
