@@ -115,6 +115,7 @@ nav:
       - reference/metrics.md
       - reference/limits.md
       - reference/stores.md
+      - reference/restores.md
       - reference/rare-cases.md
       - reference/daemon.md
       - reference/cloudnativepg.md
@@ -126,6 +127,7 @@ nav:
   - Internals:
       - ARCHITECTURE.md
       - internals/subsystems.md
+      - internals/restore.md
       - internals/instant.md
       - The repository format: FORMAT.md
       - The manifest: internals/manifest.md
