@@ -11,6 +11,7 @@ import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.ChangeMark;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ record RehearsalRecorder(Site site, RestoreSources sources, RescueObserver audie
                         + SystemWords.of(failure).lines().findFirst().orElse(""));
             }
         }
+        ChangeMark.of(site, sources.cluster()).set(site.clock().instant());
         return recorded;
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.ChangeMark;
 import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Mono;
@@ -24,6 +25,10 @@ public record CopyOperation(Site site, ClusterSettings cluster) {
         try (Repository to = await(site.open(cluster, target));
                 Repository from = firstThatOpens(sources)) {
             return mode.isDryRun() ? copy().plan(from, to, share) : copy().run(from, to, share, progress);
+        } finally {
+            if (!mode.isDryRun()) {
+                ChangeMark.of(site, cluster).set(site.clock().instant());
+            }
         }
     }
 

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.ChangeMark;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
         if (!mode.isDryRun()) {
             awaitDone(books.renewSpare(site, cluster));
             books.finish(site);
+            ChangeMark.of(site, cluster).set(site.clock().instant());
         }
         return report;
     }

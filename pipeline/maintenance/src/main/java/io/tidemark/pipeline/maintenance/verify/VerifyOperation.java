@@ -22,6 +22,7 @@ import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.ChangeMark;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,6 +106,7 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
                     : now.plusMillis(Duration.between(now, end).toMillis() / (repositories.size() - all.size()));
             all.add(run(settings, options, until, total));
         }
+        ChangeMark.of(site, cluster).set(site.clock().instant());
         if (options.backup() != null
                 && all.stream()
                         .allMatch(one -> one.failure() == null && one.systems().isEmpty())) {

@@ -72,6 +72,21 @@ public final class RepeatedLook {
                 .filter(any -> !isSmall && !now.isBefore(looked) && now.isBefore(looked.plus(RECENT)));
     }
 
+    /** Makes the next look list everything. It is for a caller who knows that more than the WAL has changed. */
+    public void expectChanges() {
+        listed = Instant.MIN;
+    }
+
+    /** Returns when the last look began. It has seen the WAL of that moment. */
+    public Instant walListed() {
+        return looked;
+    }
+
+    /** Returns when backups, rehearsals and damage were last listed. In a large repository, not every look does that. */
+    public Instant recordsListed() {
+        return recordsListed;
+    }
+
     /** Fails with the store's errors. */
     public Outlook at(Repository repository, @Nullable LocalSystem local, Instant now) {
         looked = now;
