@@ -24,6 +24,7 @@ install_programs() {
     for tool in strace zstd setpriv shellcheck dash; do command -v "$tool" >/dev/null 2>&1 || missing+=("${tool/setpriv/util-linux}"); done
     # This package has the program without its service.
     command -v tinyproxy >/dev/null 2>&1 || missing+=(tinyproxy-bin)
+    command -v chromedriver >/dev/null 2>&1 || missing+=(chromium chromium-driver)
     [ -x /usr/sbin/sshd ] || missing+=(openssh-server)
     command -v fusermount3 >/dev/null 2>&1 || missing+=(fuse3)
     pkg-config --exists fuse3 2>/dev/null || missing+=(pkg-config libfuse3-dev)

@@ -149,6 +149,11 @@ final class ConfigurationWatch implements StatusReport {
         }
 
         @Override
+        public Place place() {
+            return refused == null ? Place.REST : Place.FIRST;
+        }
+
+        @Override
         public List<String> text() {
             List<String> lines = new ArrayList<>();
             lines.add("configuration    " + file + (read == null ? "" : ", read " + UtcTime.format(read)));

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/** The first part of {@code daemon status}: this process. */
+/** The part of {@code daemon status} about this process. */
 record OwnStatus(Kind kind, long pid, Instant since, Path socket) implements StatusReport.Status {
     /** Returns one line about this daemon for others. It begins with the kind. */
     String line() {

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.daemon.protocol.CallerView;
 import io.tidemark.pipeline.repository.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -124,17 +125,21 @@ final class Reception implements CallHandler {
                         : Mono.<CallOutcome>just(new CallOutcome.Ended(0))
                                 .doAfterTerminate(() -> end.accept("it was told to stop"));
             case STATUS ->
-                Mono.fromCallable(() -> {
-                    List<StatusReport.Status> all =
-                            reports.stream().map(StatusReport::now).toList();
-                    if (more) {
-                        output.print(Json.joined(
-                                all.stream().map(StatusReport.Status::json).toList()));
-                    } else {
-                        all.forEach(one -> one.text().forEach(output::print));
-                    }
-                    return new CallOutcome.Ended(0);
-                });
+                Mono.when(reports.stream().map(StatusReport::refreshed).toList())
+                        .then(Mono.fromCallable(() -> {
+                            List<StatusReport.Status> all =
+                                    reports.stream().map(StatusReport::now).toList();
+                            if (more) {
+                                output.print(Json.joined(all.stream()
+                                        .map(StatusReport.Status::json)
+                                        .toList()));
+                            } else {
+                                all.stream()
+                                        .sorted(Comparator.comparing(StatusReport.Status::place))
+                                        .forEach(one -> one.text().forEach(output::print));
+                            }
+                            return new CallOutcome.Ended(0);
+                        }));
             default -> Mono.just(new CallOutcome.Declined("this daemon does not know the request " + question));
         };
     }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.daemon;
 
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /** One part of {@code tidemark daemon status}. The daemon adds a part about itself: version, process, configuration, calls. */
 @FunctionalInterface
@@ -10,8 +11,25 @@ public interface StatusReport {
      */
     Status now();
 
+    /** Completes when {@link #now} knows what has just happened on this host, or after a short time. Never fails. */
+    default Mono<Void> refreshed() {
+        return Mono.empty();
+    }
+
     /** A state that can be shown to people and to programs. */
     interface Status {
+        /** The order of the parts in the text. */
+        enum Place {
+            /** A problem of the daemon itself, which casts doubt on all that follows. */
+            FIRST,
+            VERDICT,
+            REST
+        }
+
+        default Place place() {
+            return Place.REST;
+        }
+
         /** Returns lines for people, in order. Lines below a heading are indented by two blanks. */
         List<String> text();
 

@@ -3,7 +3,6 @@ package io.tidemark.pipeline.daemon.metrics;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.search.page.RecoveryPage;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +28,7 @@ public record ServiceView(Standing standing, String metrics, String page) {
         return new ServiceView(
                 standing,
                 new Exposition().of(standing, "text/plain; version=0.0.4; charset=utf-8"),
-                RecoveryPage.live(new StandingSection(standing)::write, List.of()));
+                new StatusPage(new MapWatch.Page(standing, List.of(), List.of())).html());
     }
 
     private static boolean hasLooked(Standing.Cluster cluster) {
@@ -88,7 +87,8 @@ public record ServiceView(Standing standing, String metrics, String page) {
                                         own.problem(),
                                         own.outlook(),
                                         own.behind(),
-                                        freeBytes))
+                                        freeBytes,
+                                        own.listed()))
                                 .toList(),
                         one.receiver(),
                         one.keys(),

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
+import io.tidemark.pipeline.daemon.metrics.RepositoryWatch.Reading;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -39,6 +41,11 @@ final class ClusterWatch {
 
     private static final Duration SHEET = Duration.ofMinutes(30);
 
+    /** While somebody looks at the page, new WAL is listed after this time, and any repository after the next. */
+    private static final Duration FOR_THE_PAGE = Duration.ofMinutes(1);
+
+    private static final Duration LONGEST_FOR_THE_PAGE = Duration.ofMinutes(8);
+
     private final WatchedCluster cluster;
     private final Range range;
     private final Survey<Void> keys;
@@ -50,13 +57,20 @@ final class ClusterWatch {
     /** It is read together with the directory. */
     private volatile @Nullable FillingStatus filling;
 
+    private final Survey<Long> announced;
+    private @Nullable Instant mark;
+    /** Counts the changes that commands of this host have announced. */
+    private final AtomicLong changes = new AtomicLong();
+
+    private final AtomicLong changesAskedFor = new AtomicLong();
+
     private final Clock clock;
     private final List<Watched> repositories = new ArrayList<>();
 
     /** One repository, with the questions about it. */
     private record Watched(
             Place place,
-            @Nullable Survey<Outlook> outlook,
+            @Nullable Survey<Reading> outlook,
             @Nullable Survey<Long> free) {
         List<Survey<?>> surveys() {
             return Stream.<Survey<?>>of(outlook, free).filter(Objects::nonNull).toList();
@@ -72,6 +86,8 @@ final class ClusterWatch {
         this.clock = clock;
         this.range = range;
         this.keys = new Survey<>(cluster.keys().subscribeOn(files), KEYS, clock);
+        this.announced = new Survey<>(
+                Mono.fromCallable(this::readMark).doOnNext(any -> catchUp()).subscribeOn(files), Duration.ZERO, clock);
         this.sheet = new Survey<>(cluster.sheet(), SHEET, clock);
         this.unstored = new Survey<>(
                 Mono.defer(() -> cluster.unstored()
@@ -123,10 +139,54 @@ final class ClusterWatch {
         }
     }
 
-    private Mono<Outlook> outlook(ConfiguredRepository configured) {
+    private Mono<Reading> outlook(ConfiguredRepository configured) {
         RepositoryWatch watch = new RepositoryWatch(
-                cluster.inUse(), () -> counts.of(configured.name()).counted().files(), clock);
+                cluster.inUse(), () -> counts.of(configured.name()).counted().files(), this::readMark, clock);
         return watch.look(configured.opening());
+    }
+
+    /** Returns how many changes were announced so far. Blocks. */
+    synchronized long readMark() {
+        Instant found = cluster.changes().get();
+        if (mark != null && !found.equals(mark)) {
+            changes.incrementAndGet();
+        }
+        mark = found;
+        return changes.get();
+    }
+
+    /** Reads the repositories that have changed since their last reading, and returns whether there is none. Never blocks. */
+    boolean catchUp() {
+        long count = changes.get();
+        boolean isNew = changesAskedFor.getAndSet(count) != count;
+        boolean isCurrent = true;
+        for (Watched watched : repositories) {
+            Survey.Answer<Reading> last = last(watched);
+            boolean waits = last.problem() == null && isOutdated(last.answer());
+            isCurrent &= !waits;
+            // A repository that could not be read gets one early try, because the command may have reached it.
+            if (watched.outlook() != null && (waits || isNew && last.problem() != null)) {
+                watched.outlook().askNow();
+            }
+        }
+        return isCurrent;
+    }
+
+    private boolean isOutdated(@Nullable Reading reading) {
+        return reading != null && reading.changes() != changes.get();
+    }
+
+    /** Reads repositories earlier than usual, because somebody looks at the page. Never blocks. */
+    void hurry() {
+        for (Watched watched : repositories) {
+            Reading reading = last(watched).answer();
+            Instant archived =
+                    counts.of(watched.place().repository().name()).counted().lastArchived();
+            if (watched.outlook() != null && reading != null) {
+                boolean hasGrown = archived != null && archived.isAfter(reading.wal());
+                watched.outlook().askSooner(hasGrown ? FOR_THE_PAGE : LONGEST_FOR_THE_PAGE, LONGEST_FOR_THE_PAGE);
+            }
+        }
     }
 
     String name() {
@@ -143,6 +203,7 @@ final class ClusterWatch {
             counts.of(watched.place().repository().name()).look(now);
         }
         if (range == Range.EVERYTHING) {
+            announced.askIfDue();
             keys.askIfDue();
             sheet.askIfDue();
         }
@@ -155,6 +216,7 @@ final class ClusterWatch {
     }
 
     void stop() {
+        announced.stop();
         keys.stop();
         sheet.stop();
         unstored.stop();
@@ -170,7 +232,10 @@ final class ClusterWatch {
                 ? new Survey.Answer<>(null, null, "no data directory is configured")
                 : directory.last();
         List<RecoveryWindow> spans = repositories.stream()
-                .flatMap(watched -> Optional.ofNullable(last(watched).answer()).map(Outlook::window).stream())
+                .flatMap(watched ->
+                        Optional.ofNullable(last(watched).answer())
+                                .map(reading -> reading.outlook().window())
+                                .stream())
                 .toList();
         Survey.Answer<Void> asked = keys.last();
         Survey.Answer<Observation.Unstored> commits = unstored.last();
@@ -194,7 +259,7 @@ final class ClusterWatch {
                 sheet.last().answer());
     }
 
-    private static Survey.Answer<Outlook> last(Watched watched) {
+    private static Survey.Answer<Reading> last(Watched watched) {
         return watched.outlook() == null
                 ? new Survey.Answer<>(null, null, null)
                 : watched.outlook().last();
@@ -203,9 +268,10 @@ final class ClusterWatch {
     private Standing.Repository standing(Watched watched, @Nullable WalDirectory wal, List<RecoveryWindow> spans) {
         ConfiguredRepository repository = watched.place().repository();
         RepositoryFigures.Counted counted = counts.of(repository.name()).counted();
-        Survey.Answer<Outlook> survey = last(watched);
+        Survey.Answer<Reading> survey = last(watched);
         Long free = watched.free() == null ? null : watched.free().last().answer();
-        Outlook outlook = survey.answer();
+        Reading reading = survey.answer();
+        Outlook outlook = reading == null ? null : reading.outlook();
         RecoveryWindow span = outlook == null ? null : outlook.window();
         return new Standing.Repository(
                 repository.name(),
@@ -220,7 +286,8 @@ final class ClusterWatch {
                 survey.problem(),
                 outlook == null || span == null ? outlook : outlook.with(notBehind(span, wal)),
                 span == null ? 0 : Lag.of(span, spans),
-                free == null ? -1 : free);
+                free == null ? -1 : free,
+                reading == null ? null : new Standing.Listed(reading.wal(), reading.records(), isOutdated(reading)));
     }
 
     /**

@@ -8,7 +8,6 @@ import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.runtime.Site;
-import io.tidemark.pipeline.search.page.RecoveryPage;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +33,11 @@ public final class HostMetrics implements StatusReport {
 
     /** A token that lasts an hour would seem to expire between two hourly looks, although it was renewed. */
     private static final Duration TOKENS = Duration.ofMinutes(1);
+
+    /** The page and the status wait this long for a repository that a command has changed. Callers of the socket give up after 3 s. */
+    private static final Duration FOR_A_CHANGE = Duration.ofSeconds(2);
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(25);
 
     private final Clock clock;
     private final Scheduler files;
@@ -167,8 +171,25 @@ public final class HostMetrics implements StatusReport {
 
     /** Returns a page for people with the state of all clusters and what can be recovered. Never blocks. */
     String page() {
-        MapWatch.Page page = maps.look(now());
-        return RecoveryPage.live(new StandingSection(page.standing())::write, page.maps());
+        watches.forEach(ClusterWatch::hurry);
+        return new StatusPage(maps.look(now())).html();
+    }
+
+    @Override
+    public Mono<Void> refreshed() {
+        List<ClusterWatch> all = watches;
+        if (range == Range.THIS_HOST || all.isEmpty()) {
+            return Mono.empty();
+        }
+        return Mono.fromRunnable(() -> all.forEach(ClusterWatch::readMark))
+                .subscribeOn(files)
+                .then(Mono.fromCallable(() ->
+                                all.stream().filter(watch -> !watch.catchUp()).toList())
+                        .filter(List::isEmpty)
+                        .repeatWhenEmpty(tries -> tries.delayElements(LOOK_AGAIN, files)))
+                .timeout(FOR_A_CHANGE, files)
+                .onErrorComplete()
+                .then();
     }
 
     /** Starts all questions that are due. Never blocks. */
@@ -195,7 +216,8 @@ public final class HostMetrics implements StatusReport {
                 watches.stream()
                         .map(watch -> watch.standing(schedules.of(watch.name()), schedules.jobs(watch.name())))
                         .toList(),
-                known);
+                known,
+                range);
     }
 
     private ClusterCounts of(String cluster) {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -41,11 +42,15 @@ final class MapWatch {
 
     private final List<Watched> repositories = new ArrayList<>();
 
-    /** Both come from one listing. */
-    private record Reading(RecoveryMap map, Outlook outlook) {}
+    /** Both come from one listing. It may lack what was stored after it had begun. */
+    private record Reading(Instant begun, RecoveryMap map, Outlook outlook) {}
 
-    /** All that the page shows. */
-    record Page(Standing standing, List<RepositoryMap> maps) {}
+    /**
+     * All that the page shows.
+     *
+     * @param damaged the maps that have found damage within the recovery window of the standing
+     */
+    record Page(Standing standing, List<RepositoryMap> maps, List<RepositoryMap> damaged) {}
 
     private record Watched(String cluster, String repository, ClusterHints hints, Survey<Reading> survey) {
         /** The page shows the standing too, so both get the same rehearsal, and the same recovery window unless that of the map is newer. */
@@ -61,6 +66,18 @@ final class MapWatch {
                 }
             }
             return map;
+        }
+
+        private boolean findsDamage(Standing standing) {
+            Reading reading = survey.last().answer();
+            return reading != null && own(standing).anyMatch(one -> passesDamage(one.span(), reading.map()));
+        }
+
+        private Stream<Standing.Repository> own(Standing standing) {
+            return standing.clusters().stream()
+                    .filter(one -> one.name().equals(cluster))
+                    .flatMap(one -> one.repositories().stream())
+                    .filter(one -> one.name().equals(repository));
         }
 
         private static boolean isOlder(Standing.Repository standing, RecoveryMap map) {
@@ -102,15 +119,11 @@ final class MapWatch {
                                 : problem));
                 return standing;
             }
-            Standing newest = standing.with(
-                    cluster, repository, reading.outlook(), reading.map().at());
+            Standing newest = standing.with(cluster, repository, reading.outlook(), reading.begun());
             boolean isOutdated = problem == null
-                    && newest.clusters().stream()
-                            .filter(one -> one.name().equals(cluster))
-                            .flatMap(one -> one.repositories().stream())
-                            .anyMatch(one -> one.name().equals(repository)
-                                    && one.surveyed() != null
-                                    && one.surveyed().isAfter(reading.map().at())
+                    && own(newest)
+                            .anyMatch(one -> one.listed() != null
+                                    && one.listed().records().isAfter(reading.begun())
                                     && one.outlook() != null
                                     && !backups(one.outlook()).equals(backups(reading.outlook())));
             if (isOutdated) {
@@ -161,18 +174,25 @@ final class MapWatch {
     Page look(Standing standing) {
         repositories.forEach(watched -> watched.survey().askIfDue());
         List<RepositoryMap> maps = new ArrayList<>();
+        List<RepositoryMap> damaged = new ArrayList<>();
         Standing newest = standing;
         for (Watched watched : repositories) {
             newest = watched.addTo(newest, maps);
+            if (watched.findsDamage(newest)) {
+                damaged.add(maps.get(maps.size() - 1));
+            }
         }
-        return new Page(newest, maps);
+        return new Page(newest, maps, damaged);
     }
 
     private static Reading read(Repository repository, @Nullable LocalSystem local, Clock clock) {
+        Instant begun = clock.instant();
         RootInfo info = RootInfo.of(repository);
         return new Reading(
+                begun,
                 RecoveryMapReader.recent(clock, SEGMENTS).of(repository, info, local),
-                Outlook.of(repository.objects(), info.systems(), local, clock.instant(), any -> new BadRecordSearch()));
+                Outlook.of(repository.objects(), info.systems(), local, clock.instant(), any -> new BadRecordSearch())
+                        .withNoticeOf(repository));
     }
 
     void stop() {

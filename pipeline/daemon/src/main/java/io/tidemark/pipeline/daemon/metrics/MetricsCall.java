@@ -56,13 +56,22 @@ final class MetricsCall extends SimpleChannelInboundHandler<HttpObject> {
             String format = accepted.contains("application/openmetrics-text") ? OPEN_METRICS : PROMETHEUS;
             answer(context, HttpResponseStatus.OK, format, exposition.of(metrics.now(), format));
         } else if (HostHeaderCheck.isMeant(request.headers().get(HttpHeaderNames.HOST), context.channel())) {
-            answer(context, HttpResponseStatus.OK, HTML, metrics.page());
+            var unused = metrics.refreshed()
+                    .subscribe(null, null, () -> context.executor().execute(() -> answerWithPage(context)));
         } else {
             answer(
                     context,
                     HttpResponseStatus.FORBIDDEN,
                     PLAIN,
                     "this page answers to localhost and to this host's address, and to no other name\n");
+        }
+    }
+
+    private void answerWithPage(ChannelHandlerContext context) {
+        try {
+            answer(context, HttpResponseStatus.OK, HTML, metrics.page());
+        } catch (RuntimeException failure) {
+            exceptionCaught(context, failure);
         }
     }
 

@@ -27,29 +27,49 @@ final class RepositoryWatch {
     private final RepeatedLook look = new RepeatedLook();
     private final Supplier<Optional<LocalSystem>> inUse;
     private final LongSupplier archivedFiles;
+    private final LongSupplier changes;
     private final Clock clock;
+    private long changesSeen;
     private long files;
     private long indexedFiles;
     private Instant nextIndex = Instant.MIN;
 
-    RepositoryWatch(Supplier<Optional<LocalSystem>> inUse, LongSupplier archivedFiles, Clock clock) {
+    /**
+     * What one look has found.
+     *
+     * @param wal when the WAL was listed
+     * @param records when backups and rehearsals were listed
+     * @param changes how many changes had been announced before
+     */
+    record Reading(Outlook outlook, Instant wal, Instant records, long changes) {}
+
+    /** @param changes counts the changes that commands of this host have announced, and may block */
+    RepositoryWatch(
+            Supplier<Optional<LocalSystem>> inUse, LongSupplier archivedFiles, LongSupplier changes, Clock clock) {
+        this.changes = changes;
         this.inUse = inUse;
         this.archivedFiles = archivedFiles;
         this.clock = clock;
     }
 
     /** Emits what can be restored. The repository is not opened if the last answer is good enough. */
-    Mono<Outlook> look(Mono<Repository> opening) {
-        return Mono.defer(() -> Mono.justOrEmpty(
-                        look.recent(clock.instant()).filter(any -> archivedFiles.getAsLong() == files)))
+    Mono<Reading> look(Mono<Repository> opening) {
+        return Mono.defer(() -> Mono.justOrEmpty(look.recent(clock.instant())
+                        .filter(any -> archivedFiles.getAsLong() == files && changes.getAsLong() == changesSeen)))
                 .switchIfEmpty(Mono.usingWhen(
                         opening,
                         repository -> sequential(() -> lookInto(repository)),
-                        repository -> Mono.fromRunnable(repository::close)));
+                        repository -> Mono.fromRunnable(repository::close)))
+                .map(outlook -> new Reading(outlook, look.walListed(), look.recordsListed(), changesSeen));
     }
 
     private Outlook lookInto(Repository repository) {
         files = archivedFiles.getAsLong();
+        long announced = changes.getAsLong();
+        if (announced != changesSeen) {
+            changesSeen = announced;
+            look.expectChanges();
+        }
         Outlook outlook = look.at(repository, inUse.get().orElse(null), clock.instant());
         if ((files - indexedFiles >= IndexKeeper.MOST_NEW_SEGMENTS || !outlook.isExamined())
                 && clock.instant().isAfter(nextIndex)) {

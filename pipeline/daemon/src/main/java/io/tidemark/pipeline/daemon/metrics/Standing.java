@@ -31,12 +31,24 @@ import org.jspecify.annotations.Nullable;
  * @param started when the process began to count
  * @param memoryBytes how much memory the process uses; -1 if this is not known
  * @param expiries certificates and tokens that will expire, as far as they are known
+ * @param range what this process watches
  */
-public record Standing(Instant at, Instant started, long memoryBytes, List<Cluster> clusters, List<Expiry> expiries)
+public record Standing(
+        Instant at,
+        Instant started,
+        long memoryBytes,
+        List<Cluster> clusters,
+        List<Expiry> expiries,
+        HostMetrics.Range range)
         implements StatusReport.Status {
     public Standing {
         clusters = List.copyOf(clusters);
         expiries = List.copyOf(expiries);
+    }
+
+    /** For the service. */
+    public Standing(Instant at, Instant started, long memoryBytes, List<Cluster> clusters, List<Expiry> expiries) {
+        this(at, started, memoryBytes, clusters, expiries, HostMetrics.Range.EVERYTHING);
     }
 
     /**
@@ -165,6 +177,7 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param outlook null if its content was never examined
      * @param behind how many newer segments another repository has
      * @param freeBytes on its disk; -1 for a bucket, or if it is not known
+     * @param listed how old the outlook is; null if there is none
      */
     public record Repository(
             String name,
@@ -179,14 +192,15 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             @Nullable String problem,
             @Nullable Outlook outlook,
             long behind,
-            long freeBytes) {
+            long freeBytes,
+            @Nullable Listed listed) {
         public Repository {
             errors = Map.copyOf(errors);
         }
 
         /** A single look may have asked fewer segments for damage than the repeated ones. */
         private Repository with(Outlook other, Instant read) {
-            return surveyed != null && !read.isAfter(surveyed) || !other.isExamined()
+            return listed != null && !read.isAfter(listed.wal()) || !other.isExamined()
                     ? this
                     : new Repository(
                             name,
@@ -201,7 +215,19 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
                             problem,
                             other,
                             behind,
-                            freeBytes);
+                            freeBytes,
+                            new Listed(read, read, listed != null && listed.hasChanged()));
+        }
+
+        /** Returns the backups of production that have not expired, also those that do not lead to the newest moment. */
+        int keptBackups() {
+            RecoveryWindow span = span();
+            return outlook == null || span == null
+                    ? 0
+                    : outlook.production()
+                            .among(outlook.systems())
+                            .map(system -> system.keptBackups().size())
+                            .orElse(span.backups());
         }
 
         public @Nullable RecoveryWindow span() {
@@ -231,6 +257,14 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
                     freeBytes);
         }
     }
+
+    /**
+     * When the content of a repository was listed.
+     *
+     * @param records backups, rehearsals and damage. In a large repository they are listed less often than the WAL
+     * @param hasChanged whether a command of this host has changed the repository since then
+     */
+    public record Listed(Instant wal, Instant records, boolean hasChanged) {}
 
     /**
      * The backups that this process takes by schedule.
@@ -328,7 +362,8 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
                 clusters.stream()
                         .map(one -> one.name().equals(cluster) ? one.with(repository, outlook, read) : one)
                         .toList(),
-                expiries);
+                expiries,
+                range);
     }
 
     public List<Finding> findings(Cluster cluster) {
@@ -337,7 +372,12 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
 
     @Override
     public List<String> text() {
-        return new StandingText(this, StandingText.Reader.OWNER).lines();
+        return new StandingText(this).lines();
+    }
+
+    @Override
+    public Place place() {
+        return Place.VERDICT;
     }
 
     @Override

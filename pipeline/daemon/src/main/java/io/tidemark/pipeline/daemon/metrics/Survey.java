@@ -40,6 +40,7 @@ final class Survey<T> {
     private @Nullable Instant answered;
     private @Nullable Throwable failure;
     private int failuresInARow;
+    private long tookNanos;
 
     /**
      * The current knowledge.
@@ -90,14 +91,27 @@ final class Survey<T> {
         askIfDue();
     }
 
+    /** Does the same with a shorter pause than usual. The pause after a failure stays, and that after a slow answer up to {@code longest}. */
+    void askSooner(Duration shorter, Duration longest) {
+        synchronized (this) {
+            if (answered != null && failure == null) {
+                Duration age = Duration.between(answered, clock.instant()).abs();
+                if (age.compareTo(longest) >= 0 || age.compareTo(shorter) >= 0 && age.toNanos() >= tookNanos * SHARE) {
+                    next = null;
+                }
+            }
+        }
+        askIfDue();
+    }
+
     private synchronized void answered(@Nullable T found) {
         Instant now = clock.instant();
-        long took = asked == null ? 0 : Duration.between(asked, now).toNanos();
+        tookNanos = asked == null ? 0 : Duration.between(asked, now).toNanos();
         answer = found;
         failure = null;
         failuresInARow = 0;
         answered = now;
-        ended(now.plusNanos(Math.max(pause.toNanos(), Math.min(took * SHARE, LONGEST_PAUSE.toNanos()))));
+        ended(now.plusNanos(Math.max(pause.toNanos(), Math.min(tookNanos * SHARE, LONGEST_PAUSE.toNanos()))));
     }
 
     private synchronized void failed(Throwable why) {

@@ -11,9 +11,11 @@ import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.sheet.SheetOperation;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.ChangeMark;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -25,6 +27,7 @@ import reactor.core.publisher.Mono;
  * One configured cluster that this process watches.
  *
  * @param inUse finds out which system runs as the cluster, and may block
+ * @param changes returns another value after a command of this host has changed a repository, and may block
  * @param keys fails if a key cannot be fetched
  * @param sheet tells whether the last recovery sheet still fits
  * @param unstored looks for commits that none of these repositories has
@@ -32,6 +35,7 @@ import reactor.core.publisher.Mono;
 public record WatchedCluster(
         ClusterSettings settings,
         Supplier<Optional<LocalSystem>> inUse,
+        Supplier<Instant> changes,
         Mono<Void> keys,
         Mono<Observation.Reported> sheet,
         Function<List<Observation.Repository>, Mono<Observation.Unstored>> unstored,
@@ -45,6 +49,7 @@ public record WatchedCluster(
         this(
                 new ClusterSettings(name, null, null, null, null),
                 Optional::empty,
+                () -> Instant.MIN,
                 Mono.empty(),
                 Mono.empty(),
                 any -> Mono.empty(),
@@ -62,6 +67,7 @@ public record WatchedCluster(
                 .map(cluster -> new WatchedCluster(
                         cluster,
                         () -> Optional.ofNullable(DataDirectorySystem.inUse(site, cluster)),
+                        () -> ChangeMark.of(site, cluster).watch(),
                         Mono.defer(() -> new KeyWatch(site, cluster).ask()),
                         sequential(() -> new SheetOperation(site, cluster).standing())
                                 .flatMap(Mono::justOrEmpty),

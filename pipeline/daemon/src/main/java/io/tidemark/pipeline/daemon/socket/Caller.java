@@ -131,7 +131,8 @@ final class Caller implements CallerOutput {
 
     @Override
     public void print(String line) {
-        tell("print ", line);
+        // An empty text has no lines.
+        tell("print ", line.isEmpty() ? "\n" : line);
     }
 
     private void tell(String word, String text) {

@@ -8,7 +8,6 @@ import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
-import io.tidemark.pipeline.search.page.RecoveryPage;
 import io.tidemark.pipeline.search.timeline.RecoveryMap;
 import io.tidemark.pipeline.search.timeline.RepositoryMap;
 import java.nio.file.Path;
@@ -152,9 +151,7 @@ final class MapWatchTest {
 
         assertThat(watch.look(standing).maps().get(0).map().rehearsals().last().passed())
                 .isFalse();
-        assertThat(RecoveryPage.live(
-                        new StandingSection(standing)::write,
-                        watch.look(standing).maps()))
+        assertThat(new StatusPage(watch.look(standing)).html())
                 .contains("FAILED")
                 .doesNotContain("passed", "nas.example");
     }
@@ -167,8 +164,8 @@ final class MapWatchTest {
 
         MapWatch.Page page = watch.look(standing(List.of(), null));
 
-        assertThat(RecoveryPage.live(new StandingSection(page.standing())::write, page.maps()))
-                .contains("[no-backup]", "As of ", "streaming")
+        assertThat(new StatusPage(page).html())
+                .contains("[no-backup]", "read <time", "streaming")
                 .doesNotContain("skipped");
         assertThat(page.maps().get(0).map().newest()).isEmpty();
     }
@@ -179,12 +176,12 @@ final class MapWatchTest {
     }
 
     @Test
-    void checkThatDoesNotApply_doesNotReadLikeAFault() {
-        assertThat(top()).contains("not tested").doesNotContain("skipped");
+    void checkThatDoesNotApply_isNotNamed() {
+        assertThat(top()).doesNotContain("not tested", "skipped", "filling-stray");
     }
 
     private static String top() {
-        return RecoveryPage.live(new StandingSection(standing(List.of(), null))::write, List.of());
+        return new StatusPage(new MapWatch.Page(standing(List.of(), null), List.of(), List.of())).html();
     }
 
     private static Standing standing(List<Standing.Job> jobs, @Nullable String problem) {

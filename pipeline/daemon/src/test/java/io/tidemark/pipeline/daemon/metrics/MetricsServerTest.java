@@ -109,7 +109,7 @@ final class MetricsServerTest {
                 .contains("cache-control: no-store")
                 .contains("content-security-policy: default-src 'none'; ", "frame-ancestors 'none'")
                 .contains("x-content-type-options: nosniff", "cross-origin-resource-policy: same-origin")
-                .contains("No problem is known")
+                .contains("No cluster is configured")
                 .endsWith("</html>\n");
         assertThat(call(port, "HEAD / HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 OK")

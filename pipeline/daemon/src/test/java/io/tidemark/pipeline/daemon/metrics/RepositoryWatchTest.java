@@ -21,8 +21,8 @@ import reactor.core.publisher.Mono;
 final class RepositoryWatchTest {
     private final TestRepository repository = new TestRepository();
     private final AtomicLong archived = new AtomicLong();
-    private final RepositoryWatch watch =
-            new RepositoryWatch(Optional::empty, archived::get, Clock.fixed(TestRepository.ARCHIVED, ZoneOffset.UTC));
+    private final RepositoryWatch watch = new RepositoryWatch(
+            Optional::empty, archived::get, () -> 0, Clock.fixed(TestRepository.ARCHIVED, ZoneOffset.UTC));
 
     /** Returns the objects of the index after these segments were archived, and the service has looked. */
     private List<String> after(int first, int last) {

@@ -16,11 +16,16 @@ final class StandingTest {
     @Test
     void text_saysHowLongTheDiskLasts_andWhatARestoreCanReach() {
         assertThat(String.join("\n", Standings.whole().text())).isEqualTo("""
+            Cluster main needs attention.
+            WARN     main: the scheduled backup has failed: the bucket does not answer. HINT: `tidemark daemon status` says more [job-failed]
+            WARN     main: the client certificate of vault1 expires in 24 h, at 2026-12-25T03:00:00Z. HINT: `tidemark check` says more [certificate-expires]
+            WARN     main: repository "paris" cannot be read: store away [repository-unreadable]
+            UNKNOWN  main: the keys are being fetched for the first time
+
+            CLUSTER  VERDICT  WINDOW  LAST COMMIT  LAST BACKUP  NEXT BACKUP  REHEARSAL         READ
+            main     WARN     6 days  60 s ago     24 h ago     in 60 min    22 h ago, passed  2 min ago
+
             cluster main
-              WARN        the scheduled backup has failed: the bucket does not answer. HINT: `tidemark daemon status` says more [job-failed]
-              WARN        the client certificate of vault1 expires in 24 h, at 2026-12-25T03:00:00Z. HINT: `tidemark check` says more [certificate-expires]
-              WARN        repository "paris" cannot be read: store away [repository-unreadable]
-              not tested  filling-unfinished, filling-stuck, filling-stray, pg-wal-unreadable, key-unavailable, rpo-missed, rto-missed, sheet-old, repository-behind, the content of repository "paris"
               pg_wal      3 files wait to be archived (48.0 MiB), the oldest for 42 s; 18.0 GiB free, enough for 5 h without archiving, WAL grows by 1.0 MiB/s
               streaming   WAL is stored as the server writes it
               failures    2 store: these files were tried again
@@ -34,14 +39,16 @@ final class StandingTest {
                 restore   to any point in time from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
                 rehearsal 22 h ago, passed, RTO 10 min, RPO 42 s
                 space     3.0 GiB free
+                read      2 min ago
               repository "paris" (optional)
                 archived  40 files, 640.0 MiB, lately 2.0 MiB/s, last 5 s ago
                 errors    1 store; last 10 min ago: put in /backup: disk full
                 backups   2, the last one ended at 2026-12-23T03:00:00Z
                 restore   to any point in time from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
                 behind    4 segments behind another repository
-                old       the data about backups is 2 min old
-            expires: client certificate of "vault1" at 2026-12-25T03:00:00Z\
+                read      2 min ago; it cannot be read now
+
+            expires next     client certificate of "vault1" at 2026-12-25T03:00:00Z\
             """);
     }
 
@@ -108,7 +115,7 @@ final class StandingTest {
     @Test
     void repositoryThatWasNeverRead_showsNothingAboutBackups() {
         Standing.Repository fresh = new Standing.Repository(
-                "local", Requirement.REQUIRED, 0, 0, null, Map.of(), null, null, null, null, null, 0, -1);
+                "local", Requirement.REQUIRED, 0, 0, null, Map.of(), null, null, null, null, null, 0, -1, null);
 
         assertThat(Standings.of(List.of(fresh)).text()).noneMatch(line -> line.contains("backups"));
         assertThat(Sample.of(Standings.of(List.of(fresh))))

@@ -128,6 +128,7 @@ final class Standings {
                         problem == null ? REHEARSALS : Rehearsals.NONE,
                         null),
                 problem == null ? 0 : 4,
-                freeBytes);
+                freeBytes,
+                new Standing.Listed(NOW.minusSeconds(120), NOW.minusSeconds(120), /* hasChanged= */ false));
     }
 }

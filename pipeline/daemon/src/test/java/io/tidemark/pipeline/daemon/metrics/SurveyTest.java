@@ -25,8 +25,32 @@ final class SurveyTest {
     private final Queue<Mono<String>> answers = new ArrayDeque<>();
     private final Survey<String> survey = new Survey<>(Mono.defer(answers::remove), Duration.ofMinutes(5), clock);
 
+    @Test
+    void askSooner_shortensThePause_butLessAfterASlowAnswer() {
+        Sinks.One<String> slow = Sinks.one();
+        answers.addAll(List.of(Mono.just("first"), slow.asMono(), BACK));
+        survey.askIfDue();
+        Runnable sooner = () -> survey.askSooner(Duration.ofMinutes(1), Duration.ofMinutes(8));
+
+        clock.pass(Duration.ofSeconds(59));
+        sooner.run();
+        assertThat(answers).hasSize(2);
+        clock.pass(Duration.ofSeconds(1));
+        sooner.run();
+        assertThat(answers).hasSize(1);
+
+        clock.pass(Duration.ofMinutes(1));
+        slow.emitValue("slow", Sinks.EmitFailureHandler.FAIL_FAST);
+        clock.pass(Duration.ofMinutes(7));
+        sooner.run();
+        assertThat(survey.last().answer()).isEqualTo("slow");
+        clock.pass(Duration.ofMinutes(1));
+        sooner.run();
+        assertThat(survey.last().answer()).isEqualTo("back");
+    }
+
     static final class TestClock extends Clock {
-        private Instant now = Standings.NOW;
+        private volatile Instant now = Standings.NOW;
 
         void pass(Duration time) {
             now = now.plus(time);

@@ -138,7 +138,8 @@ final class CourierTest {
                                 null)
                         : null,
                 0,
-                -1);
+                -1,
+                surveyed ? new Standing.Listed(now, now, /* hasChanged= */ false) : null);
         WalDirectory wal = new WalDirectory(
                 waitingSince == null ? WaitingWal.NONE : new WaitingWal(1, 0, waitingSince),
                 1,

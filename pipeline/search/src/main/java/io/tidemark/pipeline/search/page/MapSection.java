@@ -12,12 +12,12 @@ import io.tidemark.pipeline.search.timeline.RecoveryMap.RestorePoint;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Span;
 import io.tidemark.pipeline.search.timeline.RepositoryMap;
 import io.tidemark.pipeline.search.timeline.RestoreLines;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the page's section for one repository: what can be restored, the picture, and the same facts as tables. */
 final class MapSection {
@@ -25,11 +25,15 @@ final class MapSection {
 
     private final RepositoryMap repository;
     private final Markup out;
+    private final @Nullable Instant served;
+
+    /** Whether anybody on the host can read the page. It then has no messages of errors, which name paths and addresses. */
     private final boolean isServed;
 
-    /** @param isServed whether anybody on the host can read the page. It then has no messages of errors, which name paths and addresses */
-    MapSection(RepositoryMap repository, Markup out, boolean isServed) {
-        this.isServed = isServed;
+    /** @param served when a server sends the page, which may be long after the map was read; null for a file */
+    MapSection(RepositoryMap repository, Markup out, @Nullable Instant served) {
+        this.served = served;
+        this.isServed = served != null;
         this.repository = repository;
         this.out = out;
     }
@@ -38,7 +42,8 @@ final class MapSection {
         RecoveryMap map = repository.map();
         out.open("section", "class", "repository");
         out.open("header")
-                .open("h1")
+                .open(isServed ? "h2" : "h1")
+                .text(isServed ? "Recovery of " : "")
                 .element("bdi", repository.cluster())
                 .close()
                 .open("p", "class", "soft")
@@ -46,6 +51,9 @@ final class MapSection {
                 .element("bdi", repository.repository());
         if (map != null) {
             out.text(", read on " + PageTime.inWords(map.at()) + " UTC");
+            if (served != null) {
+                PageTime.writeDistance(out.text(", "), map.at(), served);
+            }
         }
         out.close().close();
         if (repository.problem() != null) {
@@ -135,12 +143,12 @@ final class MapSection {
 
     private void facts(RecoveryMap map) {
         out.open("dl", "class", "facts");
-        map.lastCommit().ifPresent(commit -> fact("Last commit", ago(map, commit), PageTime.exact(commit)));
+        map.lastCommit().ifPresent(commit -> fact("Last commit", map, commit, PageTime.exact(commit)));
         map.ownLanes()
                 .flatMap(lane -> lane.backups().stream())
                 .filter(backup -> backup.expiring() == null)
                 .max(Comparator.comparing(Backup::end))
-                .ifPresent(backup -> fact("Newest backup", ago(map, backup.end()), PageTime.exact(backup.end())));
+                .ifPresent(backup -> fact("Newest backup", map, backup.end(), PageTime.exact(backup.end())));
         List<Gap> gaps =
                 map.lanes().stream().flatMap(lane -> lane.gaps().stream()).toList();
         fact(
@@ -162,12 +170,11 @@ final class MapSection {
                         : "the last on "
                                 + PageTime.exact(points.get(points.size() - 1).at()));
         Rehearsal last = map.rehearsals().last();
-        fact(
-                "Last rehearsal",
-                last == null ? "none" : ago(map, last.finished()),
-                last == null
-                        ? repository.hints().onPage("run `tidemark rehearse`")
-                        : last.passed() ? last.verdict() : "FAILED");
+        if (last == null) {
+            fact("Last rehearsal", "none", repository.hints().onPage("run `tidemark rehearse`"));
+        } else {
+            fact("Last rehearsal", map, last.finished(), last.passed() ? last.verdict() : "FAILED");
+        }
         out.close();
         if (last != null && !last.passed()) {
             say(
@@ -177,9 +184,17 @@ final class MapSection {
         }
     }
 
-    private static String ago(RecoveryMap map, Instant moment) {
-        Duration since = Duration.between(moment, map.at());
-        return since.toSeconds() < 2 ? "just now" : PageTime.length(since) + " ago";
+    /** The age of a moment from a clock that runs ahead counts as zero. */
+    private void fact(String name, RecoveryMap map, Instant moment, String more) {
+        Instant now = served == null ? map.at() : served;
+        Instant past = moment.isAfter(now) ? now : moment;
+        if (served == null) {
+            fact(name, PageTime.distance(past, now), more);
+        } else {
+            PageTime.writeDistance(
+                    out.open("div").element("dt", name).open("dd").open("strong"), past, now);
+            out.close().element("span", more).close().close();
+        }
     }
 
     private void fact(String name, String value, String more) {

@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
 /** Formats times for the page, in UTC. */
-final class PageTime {
+public final class PageTime {
     private static final DateTimeFormatter EXACT = form("yyyy-MM-dd HH:mm:ss");
 
     private PageTime() {}
@@ -16,7 +17,7 @@ final class PageTime {
         return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).withZone(ZoneOffset.UTC);
     }
 
-    static String exact(Instant moment) {
+    public static String exact(Instant moment) {
         return EXACT.format(moment);
     }
 
@@ -28,12 +29,44 @@ final class PageTime {
     }
 
     /** For example {@code 22 November 2026, 15:04}. */
-    static String inWords(Instant moment) {
+    public static String inWords(Instant moment) {
         return form("d MMMM yyyy, HH:mm").format(moment);
     }
 
+    /** For example {@code 22 Nov 15:04}. */
+    public static String withoutYear(Instant moment) {
+        return form("d MMM HH:mm").format(moment);
+    }
+
+    /** Returns the time of day if the moment is of today, and otherwise its day or month. */
+    public static String dayOrTime(Instant moment, Instant now) {
+        boolean isToday = moment.truncatedTo(ChronoUnit.DAYS).equals(now.truncatedTo(ChronoUnit.DAYS));
+        return form(isToday ? "HH:mm" : Duration.between(moment, now).toDays() > 300 ? "MMM yyyy" : "d MMM")
+                .format(moment);
+    }
+
+    /** Returns for example {@code 3 minutes ago} or {@code in 2 hours}. {@code page.js} has the same rule. */
+    static String distance(Instant moment, Instant now) {
+        Duration since = Duration.between(moment, now);
+        if (since.abs().toSeconds() < 2) {
+            return "just now";
+        }
+        return since.isNegative() ? "in " + length(since.negated()) : length(since) + " ago";
+    }
+
+    /** Writes the same as an element. On the live page, the script keeps it true while time passes. */
+    public static void writeDistance(Markup out, Instant moment, Instant now) {
+        out.element(
+                "time",
+                distance(moment, now),
+                "title",
+                exact(moment) + " UTC",
+                "data-age",
+                Duration.between(moment, now).toMillis());
+    }
+
     /** For example {@code 3 minutes}. Uses the largest unit of which there are at least two. */
-    static String length(Duration time) {
+    public static String length(Duration time) {
         long seconds = Math.max(0, time.toSeconds());
         if (seconds < 120) {
             return seconds + (seconds == 1 ? " second" : " seconds");

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,16 +23,22 @@ public final class RecoveryPage {
 
     /** Returns the page as a file to keep or to send. */
     public static String file(List<RepositoryMap> maps) {
-        return page("file", above -> {}, maps);
+        String clusters = String.join(
+                ", ", maps.stream().map(RepositoryMap::cluster).distinct().toList());
+        return page(
+                "file",
+                clusters.isEmpty() ? "Tidemark" : "Recovery of " + clusters,
+                out -> maps.forEach(map -> new MapSection(map, out, null).write()));
     }
 
-    /**
-     * Returns the page for a server. It reloads itself regularly.
-     *
-     * @param above writes what stands above the maps
-     */
-    public static String live(Consumer<Markup> above, List<RepositoryMap> maps) {
-        return page("live", above, maps);
+    /** Returns a page for a server. It reloads itself regularly, and gives its body the class {@code away} while it is out of date. */
+    public static String live(String title, Consumer<Markup> content) {
+        return page("live", title, content);
+    }
+
+    /** Writes one repository into a live page. */
+    public static void writeMap(Markup out, RepositoryMap map, Instant now) {
+        new MapSection(map, out, now).write();
     }
 
     /** Returns the value of the header {@code Content-Security-Policy} for the live page. */
@@ -40,10 +47,8 @@ public final class RecoveryPage {
                 + "; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'";
     }
 
-    private static String page(String kind, Consumer<Markup> above, List<RepositoryMap> maps) {
+    private static String page(String kind, String title, Consumer<Markup> content) {
         Markup out = new Markup();
-        String clusters = String.join(
-                ", ", maps.stream().map(RepositoryMap::cluster).distinct().toList());
         out.open("html", "xmlns", "http://www.w3.org/1999/xhtml", "lang", "en").open("head");
         out.empty("meta", "charset", "utf-8")
                 .empty("meta", "http-equiv", "Content-Security-Policy", "content", policy())
@@ -51,12 +56,11 @@ public final class RecoveryPage {
                 .empty("meta", "name", "color-scheme", "content", "light dark")
                 .empty("meta", "name", "referrer", "content", "no-referrer")
                 .empty("link", "rel", "icon", "href", "data:,")
-                .element("title", clusters.isEmpty() ? "Tidemark" : "Recovery of " + clusters)
+                .element("title", title)
                 .own("style", STYLE)
                 .close();
         out.open("body", "class", kind).open("main");
-        above.accept(out);
-        maps.forEach(map -> new MapSection(map, out, kind.equals("live")).write());
+        content.accept(out);
         out.open("footer").text("All times are UTC. Written by Tidemark.").close();
         out.close().own("script", SCRIPT).close().close();
         return "<!DOCTYPE html>\n" + out + "\n";

@@ -54,15 +54,71 @@
   }
   begin();
 
-  if (document.body.className === "live") {
-    setInterval(function () {
-      if (held || document.hidden || String(getSelection())) return;
-      fetch(location.href).then(function (answer) { return answer.ok ? answer.text() : null; }).then(function (text) {
-        if (!text) return;
-        var next = new DOMParser().parseFromString(text, "text/html").querySelector("main");
-        document.querySelector("main").replaceWith(next);
-        begin();
-      }).catch(function () { document.body.classList.add("away"); });
-    }, 15000);
+  if (document.body.className !== "live") return;
+
+  var PAUSE = 15000, SHORT_PAUSE = 3000, PATIENCE = 10000, OUT_OF_DATE = 60000;
+  var loaded = Date.now(), asked = loaded, asking = false, failed = false, title = document.title;
+
+  // PageTime.distance has the same rule.
+  function distance(ms) {
+    var s = Math.floor(Math.abs(ms) / 1000);
+    if (2 > s) return "just now";
+    var length = 120 > s ? s + " seconds" : 7200 > s ? Math.floor(s / 60) + " minutes"
+      : 172800 > s ? Math.floor(s / 3600) + " hours" : Math.floor(s / 86400) + " days";
+    return ms > 0 ? length + " ago" : "in " + length;
   }
+
+  function age() {
+    var elapsed = Date.now() - loaded;
+    document.querySelectorAll("time[data-age]").forEach(function (time) {
+      var text = distance(Number(time.dataset.age) + elapsed);
+      if (time.textContent !== text) time.textContent = text;
+    });
+    var away = failed || Math.abs(elapsed) > OUT_OF_DATE;
+    document.body.classList.toggle("away", away);
+    document.title = away ? "Out of date - Tidemark" : title;
+  }
+
+  // Returns a name by which the same element is found in the next page.
+  function place(element) {
+    var part = element.closest("[id]") || document.body;
+    return part.id + " " + element.localName + " " + Array.from(part.querySelectorAll(element.localName)).indexOf(element);
+  }
+
+  // The reader keeps what is unfolded, the focus, and the line that a click has kept.
+  function replace(page) {
+    var main = document.querySelector("main"), next = page.querySelector("main");
+    var open = Array.from(main.querySelectorAll("details[open]"), place);
+    var focus = place(document.activeElement), kept = held ? place(held) : null, old = held, y = scrollY;
+    next.querySelectorAll("details").forEach(function (one) { one.open = open.includes(place(one)); });
+    main.replaceWith(next);
+    next.querySelectorAll("summary").forEach(function (one) { if (place(one) === focus) one.focus({ preventScroll: true }); });
+    held = Array.from(next.querySelectorAll("figure")).find(function (one) { return place(one) === kept; }) || null;
+    if (held) show(held, old.querySelector(".what").textContent, old.querySelector(".readout code").textContent);
+    scrollTo(scrollX, y);
+    begin();
+    title = page.title;
+  }
+
+  function reload() {
+    asked = Date.now();
+    asking = true;
+    fetch(location.href, { signal: AbortSignal.timeout(PATIENCE) }).then(function (answer) {
+      if (!answer.ok) throw new Error(answer.statusText);
+      return answer.text();
+    }).then(function (text) {
+      replace(new DOMParser().parseFromString(text, "text/html"));
+      loaded = Date.now();
+      failed = false;
+    }).catch(function () { failed = true; }).finally(function () { asking = false; age(); });
+  }
+
+  function tick() {
+    // A reload would end a selection, so a reader who copies a command gets more time.
+    var pause = String(getSelection()) ? 3 * PAUSE : failed || document.querySelector(".unfinished") ? SHORT_PAUSE : PAUSE;
+    if (!(asking || document.hidden || pause > Math.abs(Date.now() - asked))) reload();
+    age();
+  }
+  setInterval(tick, 1000);
+  document.addEventListener("visibilitychange", tick);
 })();
