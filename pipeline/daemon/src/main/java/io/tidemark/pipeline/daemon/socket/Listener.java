@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import jdk.net.ExtendedSocketOptions;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -58,10 +59,24 @@ public final class Listener {
         this.selector = Selector.open();
         server.configureBlocking(false);
         this.accepting = server.register(selector, SelectionKey.OP_ACCEPT);
-        this.clock = timer.schedulePeriodically(() -> post(this::second), 1, 1, TimeUnit.SECONDS);
+        this.clock = timer.schedulePeriodically(seconds(timer), 1, 1, TimeUnit.SECONDS);
         Thread thread = new Thread(this::run, "daemon-socket");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /**
+     * After the process or its machine was paused, the timer makes up for all its ticks at once. They count as one second. Otherwise the next
+     * caller would be sent away as too slow, and would start Java.
+     */
+    private Runnable seconds(Scheduler timer) {
+        AtomicLong last = new AtomicLong(timer.now(TimeUnit.NANOSECONDS));
+        return () -> {
+            long now = timer.now(TimeUnit.NANOSECONDS);
+            if (now - last.getAndSet(now) > TimeUnit.MILLISECONDS.toNanos(100)) {
+                post(this::second);
+            }
+        };
     }
 
     /**

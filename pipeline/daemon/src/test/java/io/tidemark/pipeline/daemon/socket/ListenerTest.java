@@ -29,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -93,7 +95,10 @@ final class ListenerTest {
     }
 
     private SocketChannel ask(String... arguments) throws IOException {
-        SocketChannel channel = connect();
+        return ask(connect(), arguments);
+    }
+
+    private static SocketChannel ask(SocketChannel channel, String... arguments) throws IOException {
         channel.write(CallFormat.write(new Call(ROOT, ROOT, new Call.Place(1, 2), 3, List.of(arguments), Map.of())));
         channel.shutdownOutput();
         return channel;
@@ -163,6 +168,46 @@ final class ListenerTest {
         reader.start();
         untilDone(answered);
         assertThat(lines).containsExactly("no the call was not complete after 5 s");
+    }
+
+    @Test
+    void ticksThatComeAtOnceAfterAPause_sendNoCallerAway() throws IOException {
+        List<Runnable> ticks = new ArrayList<>();
+        listener.end("the test needs another timer");
+        listener.ended().block(Duration.ofSeconds(30));
+        listener = Listener.open(place, handler, calls, new Scheduler() {
+            @Override
+            public Disposable schedulePeriodically(Runnable tick, long delay, long period, TimeUnit unit) {
+                ticks.add(tick);
+                return Disposables.single();
+            }
+
+            @Override
+            public long now(TimeUnit unit) {
+                return timer.now(unit);
+            }
+
+            @Override
+            public Disposable schedule(Runnable task) {
+                return timer.schedule(task);
+            }
+
+            @Override
+            public Worker createWorker() {
+                return timer.createWorker();
+            }
+        });
+        SocketChannel early = connect();
+        // The answer to a later call shows that the listener has done all that came before.
+        answer(ask("archive-push"));
+
+        timer.advanceTimeBy(Duration.ofMinutes(1));
+        for (int i = 0; i < 60; i++) {
+            ticks.forEach(Runnable::run);
+        }
+        answer(ask("archive-push"));
+
+        assertThat(answer(ask(early, "archive-push"))).endsWith("end 4");
     }
 
     @Test
