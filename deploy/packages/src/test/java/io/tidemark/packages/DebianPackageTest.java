@@ -38,8 +38,6 @@ final class DebianPackageTest {
         assumeFalse(older.isEmpty(), "needs: -Dtidemark.older-deb=FILE, the Debian package of an earlier version");
         try (TestHost host = TestHost.start(older + ":/older.deb")) {
             host.succeed("dpkg -i /older.deb");
-            // Version 1.2.0 does not start in a directory that it cannot read.
-            host.succeed("chmod 755 /root");
             host.succeed("mkdir /opt/older && cp -a /usr/lib/tidemark/package /opt/older/");
             FirstSteps steps = new FirstSteps(host, "tidemark");
             steps.archive();

@@ -86,7 +86,7 @@ final class EncryptedHostTest {
         recovery.commit();
         recovery.begin("--pg-bin " + server + "/bin");
         if (!older.isEmpty()) {
-            // Version 1.2.0 does not know claims, and must read a repository that has one.
+            // The last release must read a repository that has a claim.
             host.asPostgres(OLDER + "verify");
         }
         host.sql("SELECT pg_tde_create_key_using_global_key_provider('later', 'kms')");
@@ -103,7 +103,7 @@ final class EncryptedHostTest {
         assertThat(host.sql("SELECT pg_tde_is_encrypted('ballast')")).isEqualTo("t");
     }
 
-    /** A full backup on a later timeline has spares of its key files and of its history file, which version 1.2.0 does not know. */
+    /** A full backup on a later timeline has spares of its key files and of its history file. */
     private static void requireOlderReleaseReads(TestHost host, Site site) throws IOException {
         site.tidemark("backup --full --checkpoint fast");
         host.succeed("find /shared/minio -path '*/spare/backup/*.history*' | grep -q .");
