@@ -2,7 +2,7 @@ apiVersion: v2
 name: tidemark-cnpg
 description: Tidemark's plugin for CloudNativePG, and rehearsals of its restores
 type: application
-version: 1.3.0
-appVersion: 1.3.0
+version: 1.4.0
+appVersion: 1.4.0
 # Sidecar containers came with this version.
 kubeVersion: ">=1.29.0-0"

@@ -1,13 +1,13 @@
 # Install this chart once, into the operator's namespace. docs/platforms/cloudnativepg.md has a whole example.
 
-# Tidemark's image, in a registry of yours: registry.example.com/tidemark:1.3.0. A new image restarts the pods of every Cluster that uses the plugin.
+# Tidemark's image, in a registry of yours: registry.example.com/tidemark:1.4.0. A new image restarts the pods of every Cluster that uses the plugin.
 image: ""
 imagePullSecrets: []
 
 # For the half of the plugin that runs beside the operator. The operator manages no Cluster with this plugin while all its pods are away.
 replicas: 2
 resources:
-  requests: { cpu: 10m, memory: 160Mi }
+  requests: { cpu: 10m, memory: 256Mi }
   limits: { memory: 384Mi }
 nodeSelector: {}
 tolerations: []
