@@ -20,7 +20,7 @@ public final class RewindAdvice {
         return advice(
                 probe,
                 "pg_rewind and, if WAL is encrypted, pg_createsubscriber are unsafe here; pg_tde_rewind of " + version
-                        + " re-encrypts the blocks that it copies, but was tested with Tidemark only under CloudNativePG");
+                        + " re-encrypts the blocks that it copies, but is untested with Tidemark outside of CloudNativePG");
     }
 
     private static Finding advice(String probe, String text) {
