@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.tidemark.pipeline.runtime.SuppressForbidden;
 import io.tidemark.pipeline.runtime.report.Printable;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
@@ -52,6 +53,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
      */
     static final class Line extends AppenderBase<ILoggingEvent> {
         @Override
+        @SuppressWarnings("SystemOut")
+        @SuppressForbidden("this is where logs go to standard error")
         protected void append(ILoggingEvent event) {
             System.err.writeBytes(doLayout(event).getBytes(StandardCharsets.UTF_8));
             System.err.flush();
