@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,6 +53,16 @@ final class ServicePageTest {
                     .startsWith("Cluster prod is protected.")
                     .containsPattern("\nprod +OK .* ago, passed ")
                     .containsSubsequence("\n\nCLUSTER ", "\n\ncluster prod\n", "backups   2, ", "\ndaemon  ");
+
+            // The commands read this file too, so nothing is archived now.
+            cluster.expectWarning("no setting compresion.level");
+            Path file = cluster.directory().resolve("tidemark.yaml");
+            String sound = Files.readString(file);
+            Files.writeString(file, sound + "\ncompresion: { level: 1 }\n");
+            Cluster.await(server, () -> get("").contains("has refused"), "the page shows the refused configuration");
+            assertThat(get("")).contains("<h1>Cluster prod needs attention</h1>");
+            Files.writeString(file, sound);
+            Cluster.await(server, () -> get("").contains("<h1>Cluster prod is protected</h1>"), "the page is OK again");
         }
     }
 

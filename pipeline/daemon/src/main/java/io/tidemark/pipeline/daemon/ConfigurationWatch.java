@@ -92,6 +92,7 @@ final class ConfigurationWatch implements StatusReport {
         } catch (TidemarkException e) {
             String text = String.join("; ", lines(e));
             refused = new Refused(clock.instant(), text);
+            work.configurationRefused();
             events.report(Event.of(DaemonEvent.CONFIGURATION_REFUSED).with("error", text));
         }
     }

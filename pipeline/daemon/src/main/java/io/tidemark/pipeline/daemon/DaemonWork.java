@@ -17,6 +17,9 @@ public interface DaemonWork extends CallHandler {
      */
     void configure(EffectiveConfiguration configuration);
 
+    /** Is called when a new configuration cannot be used. The commands read the same files, so they may fail now. */
+    void configurationRefused();
+
     /** Returns the parts that this work adds to {@code daemon status}, in order. */
     List<StatusReport> reports();
 

@@ -75,6 +75,9 @@ final class DaemonTest {
         }
 
         @Override
+        public void configurationRefused() {}
+
+        @Override
         public List<StatusReport> reports() {
             return List.of();
         }

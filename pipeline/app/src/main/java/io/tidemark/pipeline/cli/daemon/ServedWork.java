@@ -103,6 +103,11 @@ final class ServedWork implements DaemonWork {
     }
 
     @Override
+    public void configurationRefused() {
+        metrics.configurationRefused();
+    }
+
+    @Override
     public List<StatusReport> reports() {
         return List.of(metrics, events);
     }

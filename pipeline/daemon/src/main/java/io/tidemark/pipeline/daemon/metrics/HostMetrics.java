@@ -50,6 +50,7 @@ public final class HostMetrics implements StatusReport {
     private volatile Survey<List<Standing.Expiry>> expiries;
     private volatile Survey<List<Standing.Expiry>> tokens;
     private volatile MapWatch maps;
+    private volatile @Nullable Instant refused;
     private volatile Schedules schedules = cluster -> null;
 
     /** Knows the state of the backups that this process takes by itself. */
@@ -122,6 +123,11 @@ public final class HostMetrics implements StatusReport {
         schedules = taking;
     }
 
+    /** Notes that the files have a configuration that cannot be used. That holds until the next one is watched. */
+    public void configurationRefused() {
+        refused = clock.instant();
+    }
+
     /** Watches the clusters of a configuration, in place of those of the last one. The counts continue. Never blocks. */
     public void watch(Site site) {
         watch(WatchedCluster.all(site), range == Range.THIS_HOST ? Flux.empty() : Expiries.of(site));
@@ -135,6 +141,7 @@ public final class HostMetrics implements StatusReport {
 
     /** @param expiring asks files and key servers at each subscription for what expires */
     public synchronized void watch(List<WatchedCluster> clusters, Flux<Standing.Expiry> expiring) {
+        refused = null;
         expiries.stop();
         expiries = new Survey<>(expiring.collectList().subscribeOn(files), EXPIRIES, clock);
         List<ClusterWatch> before = watches;
@@ -217,7 +224,8 @@ public final class HostMetrics implements StatusReport {
                         .map(watch -> watch.standing(schedules.of(watch.name()), schedules.jobs(watch.name())))
                         .toList(),
                 known,
-                range);
+                range,
+                refused);
     }
 
     private ClusterCounts of(String cluster) {

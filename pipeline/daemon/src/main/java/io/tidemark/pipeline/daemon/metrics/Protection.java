@@ -122,6 +122,13 @@ record Protection(Standing.Cluster cluster, ClusterHints hints, List<Problem> pr
                 Stream.ofNullable(notAskedYet(cluster)).forEach(all::add);
             }
         }
+        if (standing.refused() != null) {
+            all.add(new Problem(
+                    Level.WARN,
+                    "the daemon has refused a changed configuration, so archiving may fail",
+                    ShownCommand.of("check"),
+                    null));
+        }
         damaged.stream()
                 .filter(map -> map.cluster().equals(cluster.name()))
                 .forEach(map -> all.add(Problem.doubt(

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param memoryBytes how much memory the process uses; -1 if this is not known
  * @param expiries certificates and tokens that will expire, as far as they are known
  * @param range what this process watches
+ * @param refused when the process refused the configuration that is now in its files; null if it has not
  */
 public record Standing(
         Instant at,
@@ -39,7 +40,8 @@ public record Standing(
         long memoryBytes,
         List<Cluster> clusters,
         List<Expiry> expiries,
-        HostMetrics.Range range)
+        HostMetrics.Range range,
+        @Nullable Instant refused)
         implements StatusReport.Status {
     public Standing {
         clusters = List.copyOf(clusters);
@@ -48,7 +50,7 @@ public record Standing(
 
     /** For the service. */
     public Standing(Instant at, Instant started, long memoryBytes, List<Cluster> clusters, List<Expiry> expiries) {
-        this(at, started, memoryBytes, clusters, expiries, HostMetrics.Range.EVERYTHING);
+        this(at, started, memoryBytes, clusters, expiries, HostMetrics.Range.EVERYTHING, null);
     }
 
     /**
@@ -363,7 +365,8 @@ public record Standing(
                         .map(one -> one.name().equals(cluster) ? one.with(repository, outlook, read) : one)
                         .toList(),
                 expiries,
-                range);
+                range,
+                refused);
     }
 
     public List<Finding> findings(Cluster cluster) {

@@ -197,7 +197,7 @@ final class ProtectionTest {
     void daemonInTheBackground_promisesNothing() {
         Standing seen = host.watch().settle().metrics.now();
 
-        assertThat(new Standing(seen.at(), seen.at(), 0, seen.clusters(), List.of(), HostMetrics.Range.THIS_HOST)
+        assertThat(new Standing(seen.at(), seen.at(), 0, seen.clusters(), List.of(), HostMetrics.Range.THIS_HOST, null)
                         .text())
                 .startsWith(UNKNOWN + ".")
                 .anyMatch(line -> line.endsWith("run `tidemark info`"));
