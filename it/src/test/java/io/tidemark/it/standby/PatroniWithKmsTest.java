@@ -133,7 +133,7 @@ final class PatroniWithKmsTest {
         for (String node : List.of("db2", "db3")) {
             must(
                     node,
-                    "cp -p %s/*.* %s; sed -i 's/db1/%s/g; s/port=%d/port=%d/' $TIDEMARK_CONFIG"
+                    "cp -p %s/*.* %s; sed -i 's/\\bdb1\\b/%s/g; s/port=%d/port=%d/' $TIDEMARK_CONFIG"
                             .formatted(etc("db1"), etc(node), node, nodes.port("db1"), nodes.port(node)));
             start(node);
         }
