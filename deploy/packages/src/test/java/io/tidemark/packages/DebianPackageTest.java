@@ -1,7 +1,6 @@
 package io.tidemark.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -31,12 +30,9 @@ final class DebianPackageTest {
         }
     }
 
-    /** {@code -Dtidemark.older-deb=FILE} names the package of an earlier version. */
     @Test
     void olderPackage_isUpdatedWhileTheServerWrites_andEachVersionRestoresTheBackupsOfTheOther() throws IOException {
-        String older = System.getProperty("tidemark.older-deb", "");
-        assumeFalse(older.isEmpty(), "needs: -Dtidemark.older-deb=FILE, the Debian package of an earlier version");
-        try (TestHost host = TestHost.start(older + ":/older.deb")) {
+        try (TestHost host = TestHost.start(Update.olderPackage() + ":/older.deb")) {
             host.succeed("dpkg -i /older.deb");
             host.succeed("mkdir /opt/older && cp -a /usr/lib/tidemark/package /opt/older/");
             FirstSteps steps = new FirstSteps(host, "tidemark");

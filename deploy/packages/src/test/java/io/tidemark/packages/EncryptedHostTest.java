@@ -1,7 +1,8 @@
 package io.tidemark.packages;
 
+import static io.tidemark.packages.EncryptedServer.DATA;
+import static io.tidemark.packages.EncryptedServer.UNIT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -10,42 +11,19 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The main job on a host: pg_tde under systemd, its keys at PyKMIP, WAL in MinIO, a reboot, a point-in-time recovery, and an instant one. It runs last. */
 @Isolated
 final class EncryptedHostTest {
-    private static final String DATA = "/var/lib/pgsql/17/data";
-    private static final String UNIT = "postgresql-17";
     private static final String OLDER = "cd / && /opt/older/usr/lib/tidemark/package/bin/tidemark ";
     private static final String ROWS = "SELECT count(*), md5(string_agg(note, '' ORDER BY n)) FROM cargo";
 
-    /** Has the name and the variable that the packages for Red Hat's family use. The server may be built without systemd's library. */
-    private static final String SERVICE = """
-            [Service]
-            Type=forking
-            User=postgres
-            Environment=PGDATA=%2$s/
-            PIDFile=%2$s/postmaster.pid
-            ExecStart=%1$s/bin/pg_ctl start -t 300
-            ExecStop=%1$s/bin/pg_ctl stop -t 300
-            TimeoutSec=300
-            [Install]
-            WantedBy=multi-user.target
-            """;
-
     @Test
     void encryptedCluster_survivesAReboot_andIsRecoveredWithTheRightRows() throws IOException {
-        String server = System.getProperty("tidemark.pg_tde", "");
-        assumeFalse(server.isEmpty(), "needs: a live pg_tde that runs on Debian 12");
+        EncryptedServer encrypted = EncryptedServer.assumed();
+        String server = encrypted.programs();
         String older = System.getProperty("tidemark.older-deb", "");
-        try (TestHost host = TestHost.start(
-                server + ":" + server,
-                Release.ROOT + "/deploy/compose/kms:/kms",
-                (older.isEmpty() ? "/dev/null" : older) + ":/older.deb")) {
+        try (TestHost host = encrypted.boot(older.isEmpty() ? "/dev/null" : older)) {
+            encrypted.start(host);
             Site site = new Site(host);
-            site.startMinio();
-            site.startServer("kms", "/kms/serve localhost /etc/pg_tde postgres", 5696);
-            encrypt(host, server);
-            host.sql("ALTER SYSTEM SET pg_tde.enforce_encryption = on");
             site.install();
-            String first = host.type("sudo -u postgres " + Site.CREDENTIALS + " tidemark setup --yes " + Site.BUCKET);
-            host.type(Instructions.printed(first, "sudo systemctl restart .*"));
+            EncryptedServer.archive(host);
             host.sql("CREATE TABLE cargo (n serial, note text)");
             load(host);
             host.type(Instructions.printed(site.tidemark("setup"), "sudo (systemctl|mkdir) .*"));
@@ -73,9 +51,7 @@ final class EncryptedHostTest {
                 requireOlderReleaseReads(host, site);
             }
             recoverInstantly(host, server, older);
-            assertThat(host.run("grep -rlF contraband /shared/minio /var/lib/pgsql /var/lib/postgresql /tmp"))
-                    .as("files with plaintext")
-                    .isEqualTo(new TestHost.Outcome(1, ""));
+            EncryptedServer.requireNoPlaintext(host);
         }
     }
 
@@ -110,17 +86,6 @@ final class EncryptedHostTest {
         host.succeed("dpkg-deb -x /older.deb /opt/older && install -d -m 0700 -o postgres /var/lib/pgsql/copy");
         host.asPostgres(OLDER + "verify --deep");
         host.asPostgres(OLDER + "restore --to /var/lib/pgsql/copy --immediate");
-    }
-
-    private static void encrypt(TestHost host, String server) throws IOException {
-        host.succeed("pg_dropcluster --stop 15 main && install -d -o postgres /var/lib/pgsql");
-        host.asPostgres(server + "/bin/initdb -k -N -c unix_socket_directories=/run/postgresql -D " + DATA);
-        host.write("/etc/systemd/system/" + UNIT + ".service", SERVICE.formatted(server, DATA));
-        host.succeed("systemctl enable --now " + UNIT);
-        host.type(Instructions.block("start/pg_tde-with-a-kms.md", "CREATE EXTENSION")
-                .replace("psql ", "sudo -u postgres psql ")
-                .replace("kms.example.com", "localhost")
-                .replaceFirst("pg_ctl restart .*", "sudo systemctl restart " + UNIT));
     }
 
     private static void load(TestHost host) throws IOException {

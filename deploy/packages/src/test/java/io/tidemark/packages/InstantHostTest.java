@@ -22,7 +22,7 @@ final class InstantHostTest {
             assertThat(removal.said()).contains("its instant recovery has not ended");
             assertThat(removal.code()).isNotZero();
             host.succeed("dpkg -i " + Release.packaged(".deb"));
-            host.succeed("pkill -KILL -P $(pgrep -x tidemark-fs)");
+            recovery.killFiller();
             host.sql("UPDATE dropped SET g = 0 WHERE g = 400000");
             assertThat(host.shutDown(Site.DATA)).isEmpty();
             recovery.boot(2);

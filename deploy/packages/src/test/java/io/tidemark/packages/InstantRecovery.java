@@ -42,15 +42,24 @@ record InstantRecovery(TestHost host, String unit, String data) {
                 .isEqualTo(host.succeed("pgrep -x tidemark-fs"));
     }
 
-    private void requireFilling() throws IOException {
+    void requireFilling() throws IOException {
         assertThat(new Site(host).tidemark("filling")).startsWith("filling ");
     }
 
-    /** Lets a new filler fetch the rest at full speed. Then the unit ends by itself, and backups work again. */
+    /** Lets a new filler fetch the rest at full speed. */
     void finish(String ballast) throws IOException {
-        Site site = new Site(host);
-        site.tidemark("filling --reconfigure");
+        new Site(host).tidemark("filling --reconfigure");
+        killFiller();
+        requireEnd(ballast);
+    }
+
+    void killFiller() throws IOException {
         host.succeed("pkill -KILL -P $(pgrep -x tidemark-fs)");
+    }
+
+    /** Waits for the end of the filling. Then the unit ends by itself, and backups work again. */
+    void requireEnd(String ballast) throws IOException {
+        Site site = new Site(host);
         assertThat(site.tidemark("filling --wait"))
                 .containsAnyOf("is an ordinary data directory", "backups can be taken");
         assertThat(host.sql(BALLAST)).isEqualTo(ballast);

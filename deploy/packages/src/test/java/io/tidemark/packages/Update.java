@@ -1,6 +1,7 @@
 package io.tidemark.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 
@@ -17,6 +18,13 @@ record Update(TestHost host) {
                 done
             ' >/tmp/writer.log 2>&1 </dev/null &
             """;
+
+    /** Returns the Debian package of an earlier version. Skips the test without {@code -Dtidemark.older-deb=FILE}. */
+    static String olderPackage() {
+        String older = System.getProperty("tidemark.older-deb", "");
+        assumeFalse(older.isEmpty(), "needs: -Dtidemark.older-deb=FILE, the Debian package of an earlier version");
+        return older;
+    }
 
     /** Returns the directories of the installed versions, one a line. */
     String versions() throws IOException {
