@@ -8,7 +8,7 @@ import java.security.SecureRandom;
  * A recipient whose key is in a KMIP server or Vault. To open the keyset, a process fetches the key ({@code aes-gcm}), or lets
  * the server decrypt ({@code kmip-encrypt}).
  *
- * @param kind {@link RecipientKind#KMIP} or {@link RecipientKind#VAULT}
+ * @param kind that of the server
  * @param name its name in the configuration
  * @param key identifies the key
  * @param how {@link Wrapping#AES_GCM} or, for KMIP, {@link Wrapping#KMIP_ENCRYPT}
@@ -19,8 +19,8 @@ public record ProviderRecipient(RecipientKind kind, String name, ProviderKey key
     public ProviderRecipient {
         boolean possible = switch (kind) {
             case KMIP -> how == Wrapping.AES_GCM || how == Wrapping.KMIP_ENCRYPT;
-            case VAULT -> how == Wrapping.AES_GCM;
             case FILE, RECOVERY -> false;
+            default -> how == Wrapping.AES_GCM;
         };
         if (!possible) {
             throw new IllegalArgumentException("not a provider's recipient: " + kind.word() + " with " + how.word());

@@ -27,7 +27,7 @@ final class RecipientJson {
             Recipient recipient = switch (kind) {
                 case FILE -> new FileRecipient(name, checkAlone(key), ciphertext);
                 case RECOVERY -> new RecoveryRecipient(name, idAlone(key), ciphertext);
-                case KMIP, VAULT -> new ProviderRecipient(kind, name, providerKey(key), how, ciphertext);
+                default -> new ProviderRecipient(kind, name, providerKey(key), how, ciphertext);
             };
             if (recipient.how() != how) {
                 throw new MalformedGeneration(

@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreSources;
@@ -306,7 +307,8 @@ final class ArchitectureTest {
     void everySetting_isReadByWhatItIsAbout() {
         Set<String> unread = new TreeSet<>();
         for (JavaClass type : ALL) {
-            boolean settings = type.getPackageName().equals("io.tidemark.pipeline.base.config")
+            boolean settings = (type.getPackageName().equals("io.tidemark.pipeline.base.config")
+                            || type.isAssignableTo(KeyProviderSettings.class))
                     && type.isRecord()
                     && type.getModifiers().contains(JavaModifier.PUBLIC)
                     && !type.getName().contains(".SettingType$")

@@ -49,9 +49,9 @@ import io.tidemark.pipeline.check.store.ClosureProbe;
 import io.tidemark.pipeline.check.store.KeysetProbe;
 import io.tidemark.pipeline.check.store.LifecycleProbe;
 import io.tidemark.pipeline.check.store.StoreProbe;
-import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
@@ -110,7 +110,7 @@ public final class CheckOperation {
         List<RepositorySettings> settings = site.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
                 settings.stream().map(one -> repository(site, cluster, one)).toList();
-        KeyServers.Examined keyServers = site.keys().examined();
+        List<ExaminedServer> keyServers = site.keys().examined();
         ServerAccess access =
                 new ServerAccess(site.postgres(), () -> site.connection(cluster), site.files(), site.clock());
         CheckRun run = new CheckRun(access.state(), deadline, site.cpu());
@@ -133,7 +133,7 @@ public final class CheckOperation {
         if (site.configuration().notifications().hasReceiver()) {
             run.add("notifications", notifications);
         }
-        addServer(run, state, archiveCommand, keyServers.kmip());
+        addServer(run, state, archiveCommand, keyServers);
         addRepositories(run, state, repositories);
         if (cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
             run.add(
@@ -171,13 +171,13 @@ public final class CheckOperation {
         return left.compareTo(MARGIN) > 0 ? left : Duration.ofNanos(deadline.toNanos() / 2);
     }
 
-    private void addCertificates(CheckRun run, KeyServers.Examined keyServers) {
-        run.add("certificates", new CertificatesProbe(keyServers.kmip(), keyServers.vaults(), site.clock()));
+    private void addCertificates(CheckRun run, List<ExaminedServer> keyServers) {
+        run.add("certificates", new CertificatesProbe(keyServers, site.clock()));
         run.add("certificates", new TdeCertificatesProbe(site.tdeCertificates(cluster), site.clock()));
     }
 
     private void addServer(
-            CheckRun run, ClusterState state, ArchiveCommandLine archiveCommand, List<KmipService> keyServices) {
+            CheckRun run, ClusterState state, ArchiveCommandLine archiveCommand, List<ExaminedServer> keyServers) {
         Mono<ServerState> server = state.server();
         run.add(ConnectionProbe.NAME, new ConnectionProbe(cluster, server));
         SettingProbes.all(archiveCommand)
@@ -197,7 +197,7 @@ public final class CheckOperation {
                                 cluster,
                                 server,
                                 principals,
-                                withThoseOfPgTde(keyServices),
+                                kmipWithThoseOfPgTde(keyServers),
                                 System.getProperty("user.name", "?"),
                                 site.clock(),
                                 site.files())
@@ -224,7 +224,11 @@ public final class CheckOperation {
     }
 
     /** The probe itself reports key files that cannot be read. */
-    private List<KmipService> withThoseOfPgTde(List<KmipService> configured) {
+    private List<KmipService> kmipWithThoseOfPgTde(List<ExaminedServer> keyServers) {
+        List<KmipService> configured = keyServers.stream()
+                .filter(KmipService.class::isInstance)
+                .map(KmipService.class::cast)
+                .toList();
         try {
             return Stream.concat(
                             configured.stream(),

@@ -17,13 +17,16 @@ import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.keys.provider.KeySource;
 import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
+import io.tidemark.pipeline.keys.provider.ServerSettings;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -240,8 +243,11 @@ public final class ConfiguredKeys {
     }
 
     /** Returns the providers that are servers, to ask them about themselves. */
-    public KeyServers.Examined examined() {
-        return servers.examined(settings.providers().values());
+    public List<ExaminedServer> examined() {
+        return settings.providers().values().stream()
+                .filter(ServerSettings.class::isInstance)
+                .map(server -> servers.examined((ServerSettings) server))
+                .toList();
     }
 
     /** Lets the clients of key servers get ready beside other work. Only the first call has an effect, and none if a key file may spare them. */
@@ -258,7 +264,10 @@ public final class ConfiguredKeys {
         List<Identity> identities = new ArrayList<>();
         sources.values().stream()
                 .sorted(Comparator.comparing(source -> source.kind() == RecipientKind.FILE ? 0 : 1))
-                .forEach(source -> identities.add(source.identity()));
+                .forEach(source -> identities.add(
+                        source.kind() == RecipientKind.FILE
+                                ? new FileIdentity(source.provider())
+                                : new ServerIdentity(source.kind(), source.provider(), source.wrapper())));
         Path recoveryKey = settings.recoveryKey();
         if (recoveryKey != null) {
             identities.add(new RecoveryIdentity(

@@ -2,14 +2,14 @@ package io.tidemark.pipeline.keys;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.kmip.KmipException;
-import io.tidemark.kmip.client.HostReport;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.KeysFailed;
-import io.tidemark.pipeline.keys.kmip.KmipService;
-import io.tidemark.pipeline.keys.vault.VaultReport;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
+import io.tidemark.pipeline.keys.provider.ServerSettings;
+import io.tidemark.pipeline.keys.vault.VaultSettings;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
@@ -80,24 +80,22 @@ public final class ProviderCertificates {
                 .onErrorComplete(KeysFailed.class);
     }
 
-    private Flux<Found> ofKmip(KeyProviderSettings.InKmip kmip) {
-        Mono<List<CertificateFacts>> chain = Mono.defer(() -> new KmipService(kmip, servers.kmipClients(), files)
-                        .examine(kmip.hosts().get(0)))
-                .map(HostReport::serverCertificates);
+    private Flux<Found> ofKmip(KmipServerSettings kmip) {
         return Mono.justOrEmpty(kmip.certificate())
                 .flatMap(file -> inFile(Role.CLIENT, file, ProviderCertificates::firstToEnd))
-                .concatWith(ofServer(kmip.name(), kmip.hosts().get(0).toString(), chain, kmip.trust()));
+                .concatWith(ofServer(kmip, kmip.hosts().get(0).toString(), kmip.trust()));
     }
 
-    private Flux<Found> ofVault(KeyProviderSettings.InVault vault) {
-        Mono<List<CertificateFacts>> chain =
-                Mono.defer(() -> servers.vault(vault).examine()).map(VaultReport::serverCertificates);
-        return ofServer(vault.name(), vault.address().toString(), chain, vault.trust());
+    private Flux<Found> ofVault(VaultSettings vault) {
+        return ofServer(vault, vault.address().toString(), vault.trust());
     }
 
-    private Flux<Found> ofServer(
-            String provider, String address, Mono<List<CertificateFacts>> asked, @Nullable Path trust) {
-        return (replaced.contains(provider) ? Mono.<List<CertificateFacts>>empty() : asked.onErrorComplete())
+    /** A provider of pg_tde has one host. */
+    private Flux<Found> ofServer(ServerSettings server, String address, @Nullable Path trust) {
+        Mono<List<CertificateFacts>> asked = Mono.defer(
+                        () -> servers.examined(server).examinedHosts().get(0).report())
+                .map(ExaminedServer.Report::serverCertificates);
+        return (replaced.contains(server.name()) ? Mono.<List<CertificateFacts>>empty() : asked.onErrorComplete())
                 .defaultIfEmpty(List.of())
                 .flatMapMany(chain -> Mono.justOrEmpty(trust)
                         .flatMap(file -> inFile(Role.AUTHORITY, file, trusted -> authority(trusted, chain)))

@@ -25,7 +25,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Opens keysets with keys of a KMIP server or of Vault. The generation says which key it needs, but anybody who can write into
+ * Opens keysets with the keys of a key server. The generation says which key it needs, but anybody who can write into
  * the repository can make a generation. So a missing, denied or wrong key only makes the generation invalid, and the number of
  * such attempts in one search is limited. Only a server that does not answer is a failure.
  */
@@ -38,10 +38,7 @@ public final class ServerIdentity implements Identity {
     private final @Nullable KeyWrapper wrapper;
     private final AtomicInteger inVain = new AtomicInteger();
 
-    /**
-     * @param kind {@code KMIP} or {@code VAULT}
-     * @param wrapper decrypts at the server; null if keys are always fetched
-     */
+    /** @param wrapper decrypts at the server; null if keys are always fetched */
     public ServerIdentity(RecipientKind kind, KeyProvider provider, @Nullable KeyWrapper wrapper) {
         this.kind = kind;
         this.provider = provider;

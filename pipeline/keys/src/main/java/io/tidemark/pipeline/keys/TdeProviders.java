@@ -7,8 +7,10 @@ import io.tidemark.crypto.tde.keys.ProviderFile.VaultOptions;
 import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
+import io.tidemark.pipeline.keys.vault.VaultSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,8 +24,8 @@ import reactor.core.scheduler.Scheduler;
  * Otherwise the settings in pg_tde's own provider file are used, with paths relative to the data directory.
  */
 public final class TdeProviders {
-    private static final KeyProviderSettings.InKmip.Waits WAITS =
-            new KeyProviderSettings.InKmip.Waits(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(30));
+    private static final KmipServerSettings.Waits WAITS =
+            new KmipServerSettings.Waits(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(30));
 
     private final StandIns standIns;
     private final ConfiguredKeys keys;
@@ -88,10 +90,10 @@ public final class TdeProviders {
         };
     }
 
-    KeyProviderSettings.InVault vault(ProviderFile.Provider provider, VaultOptions options) {
+    VaultSettings vault(ProviderFile.Provider provider, VaultOptions options) {
         String trust = options.caPath();
         try {
-            return new KeyProviderSettings.InVault(
+            return new VaultSettings(
                     provider.name(),
                     URI.create(options.url().replaceAll("/+$", "")),
                     options.mountPath().replaceAll("^/+|/+$", ""),
@@ -106,9 +108,9 @@ public final class TdeProviders {
     }
 
     /** Returns the settings with which pg_tde asks a KMIP server. */
-    public KeyProviderSettings.InKmip kmip(ProviderFile.Provider provider, KmipOptions options) {
+    public KmipServerSettings kmip(ProviderFile.Provider provider, KmipOptions options) {
         try {
-            return new KeyProviderSettings.InKmip(
+            return new KmipServerSettings(
                     provider.name(),
                     List.of(new KmipHost(options.host(), options.port())),
                     path(provider, options.certPath()),

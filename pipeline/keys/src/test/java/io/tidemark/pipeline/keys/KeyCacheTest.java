@@ -88,9 +88,9 @@ class KeyCacheTest {
 
     @Test
     void vaults_whoseKeysAreCached_canStillBeExamined() {
-        assertThat(keys("5m").examined().vaults())
+        assertThat(keys("5m").examined())
                 .singleElement()
-                .satisfies(one -> assertThat(one.name()).isEqualTo("vault"));
+                .satisfies(one -> assertThat(one.provider()).isEqualTo("vault"));
     }
 
     /** Opens three keysets at a time, so that some share a request. */

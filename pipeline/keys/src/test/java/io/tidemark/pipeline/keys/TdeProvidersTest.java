@@ -9,16 +9,16 @@ import io.tidemark.crypto.tde.keys.ProviderFile.FileOptions;
 import io.tidemark.crypto.tde.keys.ProviderFile.KmipOptions;
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
 import io.tidemark.crypto.tde.keys.ProviderFile.VaultOptions;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InVault;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.keys.vault.VaultSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -153,7 +153,7 @@ final class TdeProvidersTest {
     void kmipOptions_becomeSettings() {
         Path data = directory.resolve("data");
 
-        InKmip settings = providers(StandIns.of(Map.of()), data).kmip(KMS, (KmipOptions) KMS.options());
+        KmipServerSettings settings = providers(StandIns.of(Map.of()), data).kmip(KMS, (KmipOptions) KMS.options());
 
         assertThat(settings.name()).isEqualTo("kms");
         assertThat(settings.hosts()).singleElement().hasToString("kms.example.com:5696");
@@ -167,11 +167,11 @@ final class TdeProvidersTest {
         Path data = directory.resolve("data");
         VaultOptions bare = new VaultOptions("http://127.0.0.1:8200", "tde", "/run/token", null, null);
 
-        InVault settings = providers(StandIns.of(Map.of()), data).vault(VAULT, (VaultOptions) VAULT.options());
-        InVault least = providers(StandIns.of(Map.of()), null).vault(VAULT, bare);
+        VaultSettings settings = providers(StandIns.of(Map.of()), data).vault(VAULT, (VaultOptions) VAULT.options());
+        VaultSettings least = providers(StandIns.of(Map.of()), null).vault(VAULT, bare);
 
         assertThat(settings)
-                .isEqualTo(new InVault(
+                .isEqualTo(new VaultSettings(
                         "vault",
                         URI.create("https://vault.example.com:8200"),
                         "secret/tde",

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.ProviderCertificates;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.TdeProviders;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.keys.tde.SegmentDecryption;
@@ -267,8 +268,8 @@ public final class Site {
     }
 
     /** Returns the client of a KMIP server, without a connection yet. */
-    public KmipService kmip(KeyProviderSettings.InKmip settings) {
-        return new KmipService(settings, keyServers().kmipClients(), files());
+    public KmipService kmip(KmipServerSettings settings) {
+        return (KmipService) keyServers().examined(settings);
     }
 
     /**
@@ -319,7 +320,7 @@ public final class Site {
     }
 
     /** Returns the KMIP servers that the cluster's pg_tde knows; none if its data directory is not on this host. Blocks. */
-    public List<KeyProviderSettings.InKmip> tdeKeyServers(ClusterSettings cluster) {
+    public List<KmipServerSettings> tdeKeyServers(ClusterSettings cluster) {
         Path directory = cluster.dataDirectory();
         if (directory == null || Files.notExists(directory)) {
             return List.of();

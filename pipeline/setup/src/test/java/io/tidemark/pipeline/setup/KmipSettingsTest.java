@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ final class KmipSettingsTest {
                 List.of("keys.provider.kms.kmip.ciphers.0=" + SUITE, "cluster.main.retention.window=1d"));
 
         assertThat(changed.changes()).hasSize(1);
-        assertThat(((InKmip) read(changed.text())
+        assertThat(((KmipServerSettings) read(changed.text())
                                 .configuration()
                                 .keys()
                                 .providers()

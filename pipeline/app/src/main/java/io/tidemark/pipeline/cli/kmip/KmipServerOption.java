@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.kmip;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,9 @@ final class KmipServerOption {
     KmipService service(CommandContext context) {
         List<KeyProviderSettings> all =
                 List.copyOf(context.configuration().keys().providers().values());
-        List<KeyProviderSettings.InKmip> those = all.stream()
-                .filter(KeyProviderSettings.InKmip.class::isInstance)
-                .map(KeyProviderSettings.InKmip.class::cast)
+        List<KmipServerSettings> those = all.stream()
+                .filter(KmipServerSettings.class::isInstance)
+                .map(KmipServerSettings.class::cast)
                 .filter(settings -> provider == null || settings.name().equals(provider))
                 .toList();
         if (those.isEmpty() && !context.configuration().clusters().isEmpty()) {
@@ -41,7 +42,7 @@ final class KmipServerOption {
                                 + String.join(
                                         ", ",
                                         those.stream()
-                                                .map(KeyProviderSettings.InKmip::name)
+                                                .map(KmipServerSettings::name)
                                                 .toList()),
                         "choose one: --provider NAME. If their names are the same, describe one under keys.provider.NAME.kmip");
         };

@@ -16,7 +16,7 @@ public final class ConfigurationReference {
             ClusterSettings.DATA_DIRECTORY,
             ClusterSettings.CONNECTION,
             RepositorySettings.DIRECTORY,
-            KeyProviderKind.KEY_FILE,
+            KeyProviderList.KEY_FILE,
             RecipientList.PROVIDER,
             RecipientList.RECOVERY);
 
@@ -122,7 +122,7 @@ public final class ConfigurationReference {
                         : pattern.startsWith(AZURE)
                                 ? "dublin"
                                 : pattern.startsWith(GOOGLE) ? "zurich" : pattern.startsWith(SFTP) ? "cellar" : "local";
-            default -> KeyProviderKind.exampleFor(setting);
+            default -> KeyProviderList.exampleFor(setting);
         };
     }
 

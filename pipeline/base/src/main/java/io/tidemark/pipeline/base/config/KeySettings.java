@@ -76,7 +76,7 @@ public record KeySettings(
             "/var/lib/postgresql/tidemark-state");
 
     static final List<Setting<?>> ALL = Setting.all(
-            KeyProviderKind.allSettings(),
+            KeyProviderList.allSettings(),
             List.of(TDE_KMIP_CIPHER, TDE_VAULT_NODE),
             RecipientList.ALL,
             List.of(RECOVERY_KEY, RECOVERY_PASSPHRASE, MEMORY_DIRECTORY),
@@ -92,7 +92,7 @@ public record KeySettings(
     static KeySettings read(SettingValues values) {
         SortedMap<String, KeyProviderSettings> providers = new TreeMap<>();
         for (String name : values.providers()) {
-            KeyProviderKind.read(values, name).ifPresent(provider -> providers.put(name, provider));
+            KeyProviderList.read(values, name).ifPresent(provider -> providers.put(name, provider));
         }
         return new KeySettings(
                 providers,

@@ -100,11 +100,11 @@ final class RecipientList {
                                     .orElse(""));
             return Optional.empty();
         }
-        List<KeyProviderKind> servers = KeyProviderKind.serversOf(values, name);
+        List<KeyServerKind> servers = KeyProviderList.serversOf(values, name);
         if (!servers.isEmpty() && key == null && !values.isFaulty(item + ".key")) {
             values.fault(item, item + ".key is missing: which key of provider " + name + " it is");
         }
-        if (how == How.ENCRYPT && !servers.contains(KeyProviderKind.KMIP)) {
+        if (how == How.ENCRYPT && servers.stream().noneMatch(KeyServerKind::encrypts)) {
             values.fault(item, item + ".how: encrypt is for a key at a KMIP server only");
         }
         return Optional.of(new RecipientSettings.OfProvider(name, key, how));

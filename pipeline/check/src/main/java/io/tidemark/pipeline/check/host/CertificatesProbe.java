@@ -3,17 +3,13 @@ package io.tidemark.pipeline.check.host;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitEach;
 
-import io.tidemark.kmip.client.HostReport;
-import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.Verdict;
-import io.tidemark.pipeline.keys.kmip.KmipService;
-import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
-import io.tidemark.pipeline.keys.vault.VaultReport;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +17,9 @@ import reactor.core.publisher.Flux;
 
 /**
  * Checks whether each host of a key server answers, and how long the certificates of the server, of Tidemark and of the trusted
- * authorities are still valid. An expired certificate stops archiving. For Vault, it checks the server's certificate and
- * Tidemark's token. */
-public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvider> vaults, Clock clock)
-        implements Probe {
+ * authorities are still valid, and Tidemark's token. An expired certificate stops archiving.
+ */
+public record CertificatesProbe(List<ExaminedServer> servers, Clock clock) implements Probe {
     static final Duration SOON = Duration.ofDays(30);
 
     /** A token is usually renewed when a third of its lifetime is left. If less than a quarter is left, nothing renews it. */
@@ -32,14 +27,7 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
 
     @Override
     public void examine(ProbeReport report) {
-        services.forEach(service -> report.attempt(() -> ofService(report, service)));
-        vaults.forEach(vault ->
-                report.attempt(() -> ofVault(report, "provider \"" + vault.name() + "\": ", await(vault.examine()))));
-    }
-
-    private void ofVault(ProbeReport report, String where, VaultReport vault) {
-        ofServer(report, where, vault.serverCertificates(), "");
-        report.add(ofToken(report.probe(), where + "our token ", vault.token()));
+        servers.forEach(server -> report.attempt(() -> ofService(report, server)));
     }
 
     /** @param more is added to the finding if all certificates are good */
@@ -50,14 +38,12 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
         }
     }
 
-    private static Finding ofToken(String probe, String ours, VaultReport.Token token) {
-        if (token instanceof VaultReport.Unknown unknown) {
+    private static Finding ofToken(String probe, String ours, ExaminedServer.Token token) {
+        if (token instanceof ExaminedServer.Unknown unknown) {
             return Finding.skipped(
-                    probe,
-                    ours + "is not allowed to report how long it is valid: " + unknown.why(),
-                    "let its policy allow read on auth/token/lookup-self, as Vault's default policy does; if no key can be fetched either, it has expired");
+                    probe, ours + "is not allowed to report how long it is valid: " + unknown.why(), unknown.hint());
         }
-        if (!(token instanceof VaultReport.Expiring expiring)) {
+        if (!(token instanceof ExaminedServer.Expiring expiring)) {
             return Finding.ok(probe, ours + "does not expire");
         }
         Duration late = Duration.ofSeconds(expiring.whole().toSeconds() / PARTS_OF_A_TOKENS_TIME);
@@ -66,7 +52,7 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
                 ? Finding.warning(
                         probe,
                         ours + "expires in " + words(expiring.left()) + ", and nobody has renewed it",
-                        "run `vault token renew`, or put another token into its file, which is read for each request; is the agent that should renew it running?")
+                        expiring.hint())
                 : Finding.ok(probe, ours + "is valid for " + words(expiring.left()));
     }
 
@@ -77,31 +63,34 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
         return left.toHours() > 1 ? left.toHours() + " hours" : left.toMinutes() + " min";
     }
 
-    private void ofService(ProbeReport report, KmipService service) {
+    private void ofService(ProbeReport report, ExaminedServer service) {
         String provider = "provider \"" + service.provider() + "\"";
         awaitEach(Flux.from(service.ours()), facts -> warnIfExpiring(report, provider + ": our certificate ", facts));
         awaitEach(
                 Flux.from(service.trusted()),
                 facts -> warnIfExpiring(report, provider + ": the certificate of the authority ", facts));
-        service.hosts().forEach(host -> ofHost(report, provider + ", " + host + ": ", service, host));
+        List<ExaminedServer.Host> hosts = service.examinedHosts();
+        hosts.forEach(host -> ofHost(report, provider, host, hosts.size() > 1));
     }
 
     /**
      * A host that does not answer is only a warning if the service has other hosts. If no host can give a key, the probe for
      * keys reports it.
      */
-    private void ofHost(ProbeReport report, String where, KmipService service, KmipHost host) {
+    private void ofHost(ProbeReport report, String provider, ExaminedServer.Host host, boolean hasOthers) {
+        String where = provider + (host.address() == null ? "" : ", " + host.address()) + ": ";
         try {
-            HostReport found = await(service.examine(host));
-            CertificateFacts ours = found.clientCertificate();
-            ofServer(
-                    report,
-                    where,
-                    found.serverCertificates(),
-                    ours == null ? "; we show none" : ", ours for " + days(ours));
+            ExaminedServer.Report found = await(host.report());
+            CertificateFacts ours = found.ours();
+            ExaminedServer.Token token = found.token();
+            String without = token == null ? "; we show none" : "";
+            ofServer(report, where, found.serverCertificates(), ours == null ? without : ", ours for " + days(ours));
+            if (token != null) {
+                report.add(ofToken(report.probe(), where + "our token ", token));
+            }
         } catch (RuntimeException failure) {
-            Finding failed = Finding.failed(report.probe(), where, failure);
-            report.add(service.hosts().size() > 1 ? failed.asWarning() : failed);
+            Finding failed = Finding.failed(report.probe(), host.address() == null ? "" : where, failure);
+            report.add(hasOthers ? failed.asWarning() : failed);
         }
     }
 

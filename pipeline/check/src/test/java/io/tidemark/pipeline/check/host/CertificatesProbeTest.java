@@ -8,12 +8,12 @@ import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.testing.ScriptedKmipServer;
 import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip.Waits;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.keys.kmip.KmipClients;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings.Waits;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.io.IOException;
@@ -71,7 +71,7 @@ final class CertificatesProbeTest {
     }
 
     private List<Finding> findings(Instant now, Duration whole, Scheduler files, KmipHost... hosts) {
-        KeyProviderSettings.InKmip settings = new KeyProviderSettings.InKmip(
+        KmipServerSettings settings = new KmipServerSettings(
                 "kms",
                 List.of(hosts),
                 pki.file("client-alice.crt"),
@@ -84,9 +84,7 @@ final class CertificatesProbeTest {
         return Probing.findings(
                 "certificates",
                 new CertificatesProbe(
-                        List.of(new KmipService(settings, servers, files)),
-                        List.of(),
-                        Clock.fixed(now, ZoneOffset.UTC)));
+                        List.of(new KmipService(settings, servers, files)), Clock.fixed(now, ZoneOffset.UTC)));
     }
 
     private KmipHost here() {

@@ -12,13 +12,13 @@ import io.tidemark.kmip.testing.ScriptedKmipServer;
 import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
 import io.tidemark.pipeline.base.config.ClusterSettings;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip.Waits;
 import io.tidemark.pipeline.base.config.TdeSettings;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.keys.kmip.KmipClients;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings.Waits;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
@@ -162,7 +162,7 @@ final class EndangeredKeysTest {
     }
 
     private KmipService service() {
-        KeyProviderSettings.InKmip settings = new KeyProviderSettings.InKmip(
+        KmipServerSettings settings = new KmipServerSettings(
                 "kms",
                 List.of(new KmipHost("localhost", server.port())),
                 pki.file("client-alice.crt"),

@@ -68,7 +68,7 @@ final class VaultTermsTest {
                 new SecureRandom());
         Instant now = certificate.certificate().getNotAfter().toInstant().minus(before);
         return Probing.findings(
-                "certificates", new CertificatesProbe(List.of(), List.of(provider), Clock.fixed(now, ZoneOffset.UTC)));
+                "certificates", new CertificatesProbe(List.of(provider), Clock.fixed(now, ZoneOffset.UTC)));
     }
 
     private void hasToken(long left, long whole, String end) {

@@ -9,21 +9,18 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.metrics.Standing.Expiry;
 import io.tidemark.pipeline.keys.ProviderCertificates;
-import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.tde.TdeCertificates;
-import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
-import io.tidemark.pipeline.keys.vault.VaultReport;
 import io.tidemark.pipeline.runtime.Site;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -49,14 +46,14 @@ final class Expiries {
     /** Returns the certificates. Asks all servers and files at each subscription, one after the other. Never fails. */
     static Flux<Expiry> of(Site site) {
         Expiries expiries = new Expiries(site);
-        return expiries.remembered(() -> Flux.concat(
-                expiries.ofKmip(), expiries.ofVault(expiries::certificate), expiries.ofBuckets(), expiries.ofPgTde()));
+        return expiries.remembered(() ->
+                Flux.concat(expiries.ofKeyServers(expiries::certificates), expiries.ofBuckets(), expiries.ofPgTde()));
     }
 
-    /** Does the same for Vault's tokens, which are renewed within minutes or hours. */
+    /** Does the same for tokens, which are renewed within minutes or hours. */
     static Flux<Expiry> ofTokens(Site site) {
         Expiries expiries = new Expiries(site);
-        return expiries.remembered(() -> expiries.ofVault(expiries::token));
+        return expiries.remembered(() -> expiries.ofKeyServers(expiries::token));
     }
 
     private Flux<Expiry> remembered(Supplier<Flux<Expiry>> asking) {
@@ -65,67 +62,50 @@ final class Expiries {
                 .thenMany(Flux.defer(() -> Flux.fromIterable(known.values())));
     }
 
-    private Flux<Expiry> ofKmip() {
-        return Flux.fromIterable(site.keys().examined().kmip())
-                .transform(inTurn(
-                        service -> Flux.concat(
-                                first(
-                                        service,
-                                        CLIENT,
-                                        service.ours()
-                                                .map(CertificateFacts::notAfter)
-                                                .flux()),
-                                first(service, AUTHORITY, service.trusted().map(CertificateFacts::notAfter)),
-                                first(
-                                        service,
-                                        SERVER,
-                                        Flux.fromIterable(service.hosts())
-                                                .transform(inTurn(
-                                                        host -> service.examine(host)
-                                                                .flatMapIterable(report -> report.serverCertificates())
-                                                                .map(CertificateFacts::notAfter)
-                                                                .onErrorComplete(),
-                                                        1)))),
-                        1));
+    private Flux<Expiry> ofKeyServers(Function<ExaminedServer, Flux<Expiry>> expiring) {
+        return Flux.fromIterable(site.keys().examined()).transform(inTurn(expiring::apply, 1));
     }
 
-    private static Flux<Expiry> first(KmipService service, String what, Flux<Instant> ends) {
-        return first(service.provider(), what, ends);
+    private static Flux<ExaminedServer.Report> reports(ExaminedServer server) {
+        return Flux.fromIterable(server.examinedHosts())
+                .transform(inTurn(host -> host.report().onErrorComplete(), 1));
+    }
+
+    private Flux<Expiry> certificates(ExaminedServer server) {
+        return Flux.concat(
+                first(server.provider(), CLIENT, server.ours().flux()),
+                first(server.provider(), AUTHORITY, server.trusted()),
+                first(
+                        server.provider(),
+                        SERVER,
+                        reports(server).flatMapIterable(ExaminedServer.Report::serverCertificates)));
     }
 
     /** Returns the certificate that expires first. */
-    private static Flux<Expiry> first(String name, String what, Flux<Instant> ends) {
-        return ends.reduce((a, b) -> a.isBefore(b) ? a : b)
+    private static Flux<Expiry> first(String name, String what, Flux<CertificateFacts> certificates) {
+        return certificates
+                .map(CertificateFacts::notAfter)
+                .reduce((a, b) -> a.isBefore(b) ? a : b)
                 .map(end -> Expiry.certificate(what, name, end))
                 .onErrorComplete()
                 .flux();
     }
 
-    private Flux<Expiry> ofVault(BiFunction<VaultKeyProvider, VaultReport, Flux<Expiry>> expiring) {
-        return Flux.defer(() -> Flux.fromIterable(site.keys().examined().vaults()))
-                .transform(inTurn(
-                        vault -> vault.examine()
-                                .flatMapMany(report -> expiring.apply(vault, report))
-                                .onErrorComplete(),
-                        1));
-    }
-
-    private Flux<Expiry> certificate(VaultKeyProvider vault, VaultReport report) {
-        return first(
-                vault.name(),
-                SERVER,
-                Flux.fromIterable(report.serverCertificates()).map(CertificateFacts::notAfter));
-    }
-
-    private Flux<Expiry> token(VaultKeyProvider vault, VaultReport report) {
-        if (report.token() instanceof VaultReport.Lasting) {
-            known.values()
-                    .removeIf(old ->
-                            old.kind() == Expiry.Kind.TOKEN && old.provider().equals(vault.name()));
+    private Flux<Expiry> token(ExaminedServer server) {
+        if (!server.hasToken()) {
+            return Flux.empty();
         }
-        return report.token() instanceof VaultReport.Expiring token
-                ? Flux.just(Expiry.token(vault.name(), clock.instant().plus(token.left())))
-                : Flux.empty();
+        String provider = server.provider();
+        return reports(server).mapNotNull(report -> {
+            if (report.token() instanceof ExaminedServer.Lasting) {
+                known.values()
+                        .removeIf(old -> old.kind() == Expiry.Kind.TOKEN
+                                && old.provider().equals(provider));
+            }
+            return report.token() instanceof ExaminedServer.Expiring token
+                    ? Expiry.token(provider, clock.instant().plus(token.left()))
+                    : null;
+        });
     }
 
     private Flux<Expiry> ofPgTde() {
@@ -170,7 +150,6 @@ final class Expiries {
                         AUTHORITY,
                         Mono.fromCallable(() -> TrustAnchors.read(trust, TlsFiles.Password.NONE)
                                         .facts())
-                                .flatMapIterable(facts -> facts)
-                                .map(CertificateFacts::notAfter));
+                                .flatMapIterable(facts -> facts));
     }
 }

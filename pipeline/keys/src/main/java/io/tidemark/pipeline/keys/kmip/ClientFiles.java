@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.keys.kmip;
 
 import io.tidemark.kmip.tls.TlsFiles;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.config.PrivateFile;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.failure.TidemarkException;
@@ -12,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The files of our certificate, its private key and its password. */
 final class ClientFiles {
-    private final KeyProviderSettings.InKmip settings;
+    private final KmipServerSettings settings;
     private final Map<String, String> environment;
 
-    ClientFiles(KeyProviderSettings.InKmip settings, Map<String, String> environment) {
+    ClientFiles(KmipServerSettings settings, Map<String, String> environment) {
         this.settings = settings;
         this.environment = Map.copyOf(environment);
     }

@@ -8,7 +8,6 @@ import io.tidemark.kmip.message.RequestPayload;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.kmip.tls.TlsSource;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
@@ -19,7 +18,7 @@ import reactor.core.scheduler.Scheduler;
  * Commands and checks use {@link KmipService}.
  */
 final class KmipAccess {
-    private final KeyProviderSettings.InKmip settings;
+    private final KmipServerSettings settings;
     private final ClientFiles files;
     private final TlsSource tls;
     private final Supplier<KmipClient> client;
@@ -27,7 +26,7 @@ final class KmipAccess {
 
     /** @param client created when it is first needed */
     KmipAccess(
-            KeyProviderSettings.InKmip settings,
+            KmipServerSettings settings,
             ClientFiles files,
             TlsSource tls,
             Supplier<KmipClient> client,
@@ -39,7 +38,7 @@ final class KmipAccess {
         this.reading = reading;
     }
 
-    KeyProviderSettings.InKmip settings() {
+    KmipServerSettings settings() {
         return settings;
     }
 

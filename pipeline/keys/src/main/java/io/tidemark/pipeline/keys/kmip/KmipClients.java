@@ -5,7 +5,7 @@ import io.tidemark.kmip.client.KmipClient;
 import io.tidemark.kmip.client.KmipSettings;
 import io.tidemark.kmip.tls.TlsOptions;
 import io.tidemark.kmip.tls.TlsSource;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
+import io.tidemark.pipeline.keys.provider.ServerResources;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.security.SecureRandom;
@@ -21,7 +21,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** Creates the KMIP clients of this process when they are first needed, and closes them together. Usable from any thread. */
-public final class KmipClients implements AutoCloseable {
+public final class KmipClients implements ServerResources.Owner {
     private final Supplier<EventLoops> loops;
     private final Scheduler files;
     private final SecureRandom jitter;
@@ -42,8 +42,17 @@ public final class KmipClients implements AutoCloseable {
         this.environment = Map.copyOf(environment);
     }
 
+    static KmipClients of(ServerResources resources) {
+        return resources
+                .shared()
+                .get(
+                        KmipClients.class,
+                        () -> new KmipClients(
+                                resources.loops(), resources.files(), resources.random(), resources.environment()));
+    }
+
     /** Returns the settings and files for TLS with this server. */
-    public TlsSource tls(KeyProviderSettings.InKmip settings) {
+    public TlsSource tls(KmipServerSettings settings) {
         TlsOptions options = TlsOptions.STANDARD.withCiphers(settings.ciphers());
         String serverName = settings.serverName();
         return new TlsSource(
@@ -57,12 +66,12 @@ public final class KmipClients implements AutoCloseable {
      *
      * @throws io.tidemark.pipeline.base.failure.UsageError if they can
      */
-    public void requirePrivate(KeyProviderSettings.InKmip settings) {
+    public void requirePrivate(KmipServerSettings settings) {
         new ClientFiles(settings, environment).requirePrivate();
     }
 
     /** Limits the time for work that reads the provider's files, because a file system may hang. */
-    public <T> Mono<T> inTime(KeyProviderSettings.InKmip settings, Mono<T> reading) {
+    public <T> Mono<T> inTime(KmipServerSettings settings, Mono<T> reading) {
         Duration time = settings.waits().whole();
         // This does not use the scheduler for files, because its threads may hang.
         return Mono.defer(() -> new TimeLimit(
@@ -77,7 +86,7 @@ public final class KmipClients implements AutoCloseable {
     }
 
     /** Returns a new client, which is closed together with this object. */
-    public synchronized KmipClient client(KeyProviderSettings.InKmip settings, TlsSource tls) {
+    public synchronized KmipClient client(KmipServerSettings settings, TlsSource tls) {
         KmipClient client = new KmipClient(settings(settings), tls, loops.get().group(), files, jitter);
         made.add(client);
         if (closed) {
@@ -86,7 +95,7 @@ public final class KmipClients implements AutoCloseable {
         return client;
     }
 
-    private static KmipSettings settings(KeyProviderSettings.InKmip settings) {
+    private static KmipSettings settings(KmipServerSettings settings) {
         return KmipSettings.of(settings.hosts())
                 .withConnectTimeout(settings.waits().connect())
                 .withRequestTimeout(settings.waits().request())
@@ -94,7 +103,7 @@ public final class KmipClients implements AutoCloseable {
     }
 
     /** Returns access to the server of this provider. Makes no connection yet. */
-    KmipAccess access(KeyProviderSettings.InKmip settings) {
+    KmipAccess access(KmipServerSettings settings) {
         TlsSource tls = tls(settings);
         return new KmipAccess(
                 settings, new ClientFiles(settings, environment), tls, once(() -> client(settings, tls)), files);

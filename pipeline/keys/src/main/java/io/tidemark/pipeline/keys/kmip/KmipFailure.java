@@ -6,9 +6,7 @@ import io.tidemark.kmip.KmipException.TlsRefused.Whose;
 import io.tidemark.kmip.message.ResultReason;
 import io.tidemark.kmip.message.ResultReason.Meaning;
 import io.tidemark.kmip.ttlv.MalformedMessage;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.config.KeySettings;
-import io.tidemark.pipeline.base.config.KmipServerSettings;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.base.hint.ShownCommand;
@@ -29,13 +27,12 @@ public final class KmipFailure {
     }
 
     /** Returns the client's hint. If the server shares no cipher suite with us, the hint names the setting for them. */
-    static String hint(KmipException failure, KeyProviderSettings.InKmip settings) {
+    static String hint(KmipException failure, KmipServerSettings settings) {
         if (!(failure instanceof TlsRefused refused) || refused.check() != TlsRefused.Check.NOTHING_IN_COMMON) {
             return failure.hint();
         }
-        String setting = settings.ofPgTde()
-                ? KeySettings.TDE_KMIP_CIPHER.key("0")
-                : KmipServerSettings.CIPHER.key(settings.name(), "0");
+        String setting =
+                settings.ofPgTde() ? KeySettings.TDE_KMIP_CIPHER.key("0") : KmipKind.CIPHER.key(settings.name(), "0");
         return settings.ciphers().isEmpty()
                 ? "if the server is PyKMIP with an RSA certificate, give it an EC certificate. For another server, name a cipher"
                         + " suite that it has: --set " + setting

@@ -7,7 +7,6 @@ import io.tidemark.crypto.KeyAccess;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.kmip.KeyMaterial;
 import io.tidemark.kmip.KmipException;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
@@ -52,11 +51,7 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, Principal
      * @param events receives warnings about keys that are used in spite of their state
      */
     public KmipKeyProvider(
-            KeyProviderSettings.InKmip settings,
-            KmipClients clients,
-            Scheduler timers,
-            SecureRandom random,
-            EventLog events) {
+            KmipServerSettings settings, KmipClients clients, Scheduler timers, SecureRandom random, EventLog events) {
         this.server = clients.access(settings);
         this.limit = new TimeLimit(settings.waits().whole(), timers);
         this.refusals = new KmipRefusals(server);

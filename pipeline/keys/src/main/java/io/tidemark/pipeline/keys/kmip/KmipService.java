@@ -9,8 +9,8 @@ import io.tidemark.kmip.message.RequestPayload;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.kmip.tls.TlsSource;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -20,8 +20,8 @@ import reactor.core.scheduler.Scheduler;
  * One key service, as commands and checks use it: all its hosts together, or a single one. Failures are {@code KeysFailed},
  * except in {@link #look}.
  */
-public final class KmipService {
-    private final KeyProviderSettings.InKmip settings;
+public final class KmipService implements ExaminedServer {
+    private final KmipServerSettings settings;
     private final KmipClients clients;
     private final TlsSource tls;
     private final Mono<KmipClient> all;
@@ -30,7 +30,7 @@ public final class KmipService {
      * @param clients creates and closes clients
      * @param files checks the permissions of secret files
      */
-    public KmipService(KeyProviderSettings.InKmip settings, KmipClients clients, Scheduler files) {
+    public KmipService(KmipServerSettings settings, KmipClients clients, Scheduler files) {
         this.settings = settings;
         this.clients = clients;
         this.tls = clients.tls(settings);
@@ -42,6 +42,7 @@ public final class KmipService {
         this.all = clients.inTime(settings, made).cache();
     }
 
+    @Override
     public String provider() {
         return settings.name();
     }
@@ -87,12 +88,27 @@ public final class KmipService {
         return all.flatMap(client -> client.examine(host)).onErrorMap(KmipException.class, this::keysFailed);
     }
 
-    /** Returns the facts of our own certificate; empty if we have none. Fails if its files cannot be used. */
+    @Override
+    public List<Host> examinedHosts() {
+        return hosts().stream()
+                .map(host -> new Host(
+                        host.toString(),
+                        examine(host)
+                                .map(seen -> new Report(seen.serverCertificates(), seen.clientCertificate(), null))))
+                .toList();
+    }
+
+    @Override
+    public boolean hasToken() {
+        return false;
+    }
+
+    @Override
     public Mono<CertificateFacts> ours() {
         return files().map(KmipTls::clientCertificate).flatMap(Mono::justOrEmpty);
     }
 
-    /** Returns the facts of the certificates that we trust. Fails if their file cannot be used. */
+    @Override
     public Flux<CertificateFacts> trusted() {
         return files().flatMapIterable(KmipTls::trustAnchors);
     }

@@ -8,6 +8,7 @@ import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
@@ -17,6 +18,7 @@ import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -30,7 +32,7 @@ import reactor.core.scheduler.Scheduler;
  * <p>Token and trusted certificates are read for each request. If the token is refused and its file has a new one, the request
  * is sent again.
  */
-public final class VaultKeyProvider implements KeyProvider, KeyCreator, PrincipalKeyStore {
+public final class VaultKeyProvider implements KeyProvider, KeyCreator, PrincipalKeyStore, ExaminedServer {
     private static final int KEY_BYTES = 32;
 
     private final String name;
@@ -157,11 +159,27 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
         }
     }
 
+    @Override
+    public String provider() {
+        return name;
+    }
+
+    @Override
+    public List<Host> examinedHosts() {
+        return List.of(new Host(null, examine()));
+    }
+
+    @Override
+    public boolean hasToken() {
+        return true;
+    }
+
     /** Returns the server's certificates, and how long our token is valid. Fails with {@code KeysFailed}. */
-    public Mono<VaultReport> examine() {
+    Mono<Report> examine() {
         return session.ask(
                         token -> VaultRequest.get(place, "/v1/auth/token/lookup-self", token),
-                        (answer, read, told) -> VaultReport.of(answer, told))
+                        (answer, read, told) ->
+                                new Report(answer.serverCertificates(), null, TokenLookup.read(answer, told)))
                 .onErrorMap(KeysFailed.class, refusals::of);
     }
 

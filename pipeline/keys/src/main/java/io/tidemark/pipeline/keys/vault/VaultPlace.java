@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.keys.vault;
 
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -43,7 +42,7 @@ public record VaultPlace(
         this(address, mount, tokenFile, namespace, trust, deadline, null, List.of());
     }
 
-    public static VaultPlace of(KeyProviderSettings.InVault settings) {
+    public static VaultPlace of(VaultSettings settings) {
         return new VaultPlace(
                 settings.address(),
                 settings.mount(),

@@ -6,9 +6,8 @@ import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.testing.ScriptedKmipServer;
 import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
-import io.tidemark.pipeline.base.config.KeyProviderSettings;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip.Waits;
 import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings.Waits;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -45,17 +44,17 @@ final class Kms implements AutoCloseable {
         return provider(settings("client-alice"));
     }
 
-    KmipKeyProvider provider(KeyProviderSettings.InKmip settings) {
+    KmipKeyProvider provider(KmipServerSettings settings) {
         return new KmipKeyProvider(settings, servers, Schedulers.parallel(), new SecureRandom(), events::add);
     }
 
     /** @param client whose certificate and key to use, for example {@code client-alice} */
-    KeyProviderSettings.InKmip settings(String client) {
+    KmipServerSettings settings(String client) {
         return settings(client + ".crt", client + ".key", LONG);
     }
 
-    KeyProviderSettings.InKmip settings(String certificate, String key, Duration whole) {
-        return new KeyProviderSettings.InKmip(
+    KmipServerSettings settings(String certificate, String key, Duration whole) {
+        return new KmipServerSettings(
                 "under-test",
                 List.of(new KmipHost("localhost", server.port())),
                 pki.file(certificate),

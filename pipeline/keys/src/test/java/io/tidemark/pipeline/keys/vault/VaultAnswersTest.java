@@ -2,6 +2,7 @@ package io.tidemark.pipeline.keys.vault;
 
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
@@ -108,7 +109,7 @@ final class VaultAnswersTest extends AnswerContract {
 
     /** A report that says that it does not know counts as a failure. */
     private void examine() {
-        if (provider("new").examine().block().token() instanceof VaultReport.Unknown unknown) {
+        if (provider("new").examine().block().token() instanceof ExaminedServer.Unknown unknown) {
             throw new KeysFailed(Reason.UNUSABLE, unknown.why(), null, null);
         }
     }

@@ -9,9 +9,9 @@ import io.tidemark.crypto.tde.keys.ProviderFile.VaultOptions;
 import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.config.KeyProviderSettings.FromFile;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InVault;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
+import io.tidemark.pipeline.keys.vault.VaultSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tidemark's key providers are translated into the options of pg_tde. */
 final class ProviderForServerTest {
-    private static final InKmip.Waits WAITS =
-            new InKmip.Waits(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(30));
-    private static final InKmip KMIP = new InKmip(
+    private static final KmipServerSettings.Waits WAITS =
+            new KmipServerSettings.Waits(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(30));
+    private static final KmipServerSettings KMIP = new KmipServerSettings(
             "kms",
             List.of(new KmipHost("kms.example.com", 5696)),
             Path.of("/etc/c.pem"),
@@ -46,7 +46,7 @@ final class ProviderForServerTest {
 
     @Test
     void kmip_ofSeveralHosts_isRefusedByName() {
-        InKmip two = KMIP.withHosts(List.of(new KmipHost("a", 5696), new KmipHost("b", 5696)));
+        KmipServerSettings two = KMIP.withHosts(List.of(new KmipHost("a", 5696), new KmipHost("b", 5696)));
 
         assertThatThrownBy(() -> options(two, "clone"))
                 .isInstanceOf(UsageError.class)
@@ -63,12 +63,14 @@ final class ProviderForServerTest {
 
     @Test
     void vault_withAndWithoutWhatIsOptional() {
-        InVault vault = new InVault(
+        VaultSettings vault = new VaultSettings(
                 "vault", URI.create("https://v:8200"), "secret", Path.of("/etc/token"), "team", Path.of("/etc/ca.pem"));
 
         assertThat(options(vault, "clone"))
                 .isEqualTo(new VaultOptions("https://v:8200", "secret", "/etc/token", "/etc/ca.pem", "team"));
-        assertThat(options(new InVault("vault", vault.address(), "secret", vault.tokenFile(), null, null), "clone")
+        assertThat(options(
+                                new VaultSettings("vault", vault.address(), "secret", vault.tokenFile(), null, null),
+                                "clone")
                         .fields())
                 .doesNotContainKeys("caPath", "namespace");
     }

@@ -4,7 +4,6 @@ import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.message.attribute.Attribute;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip;
 import io.tidemark.pipeline.base.config.KeySettings;
 import io.tidemark.pipeline.base.config.RecipientSettings.OfProvider;
 import io.tidemark.pipeline.base.failure.KeysFailed;
@@ -12,6 +11,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipKeyProvider;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.Locale;
 import java.util.function.Function;
@@ -28,11 +28,11 @@ public record RecipientKeys(KmipService service, Entry key, String command) {
      *
      * @param services gives the service of each provider
      */
-    public void requireNone(KeySettings settings, Function<InKmip, KmipService> services) {
+    public void requireNone(KeySettings settings, Function<KmipServerSettings, KmipService> services) {
         for (var recipient : settings.recipients()) {
             if (recipient instanceof OfProvider of
                     && of.key() != null
-                    && settings.providers().get(of.provider()) instanceof InKmip provider
+                    && settings.providers().get(of.provider()) instanceof KmipServerSettings provider
                     && (key.names().isEmpty() || key.names().contains(Attribute.pgTdeNameAsRead(of.key())))) {
                 requireOther(of.key(), provider, services);
             }
@@ -54,7 +54,8 @@ public record RecipientKeys(KmipService service, Entry key, String command) {
         }
     }
 
-    private void requireOther(String name, InKmip provider, Function<InKmip, KmipService> services) {
+    private void requireOther(
+            String name, KmipServerSettings provider, Function<KmipServerSettings, KmipService> services) {
         String what = command + " of " + key.id() + ": ";
         String described = "the key " + KmipException.quoted(name) + " of provider " + provider.name();
         boolean same;
@@ -85,7 +86,7 @@ public record RecipientKeys(KmipService service, Entry key, String command) {
         return await(new KeyLookup(at).all(name)).contains(key.id());
     }
 
-    private boolean isSameServer(InKmip provider) {
+    private boolean isSameServer(KmipServerSettings provider) {
         return provider.hosts().stream()
                 .anyMatch(one -> service.hosts().stream()
                         .anyMatch(other -> one.port() == other.port()

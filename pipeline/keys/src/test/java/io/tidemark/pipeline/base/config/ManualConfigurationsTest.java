@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.base.config.RecipientSettings.OfProvider.How;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
+import io.tidemark.pipeline.keys.vault.VaultSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,11 +86,11 @@ final class ManualConfigurationsTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(keys.providers().get("kms")).isInstanceOfSatisfying(KeyProviderSettings.InKmip.class, kmip -> {
+        assertThat(keys.providers().get("kms")).isInstanceOfSatisfying(KmipServerSettings.class, kmip -> {
             assertThat(kmip.hosts()).hasSize(2);
             assertThat(kmip.key()).isNotNull();
         });
-        assertThat(keys.providers().get("vault")).isInstanceOf(KeyProviderSettings.InVault.class);
+        assertThat(keys.providers().get("vault")).isInstanceOf(VaultSettings.class);
         assertThat(keys.recipients())
                 .contains(new RecipientSettings.OfProvider("kms", "tidemark-prod", How.GET))
                 .hasAtLeastOneElementOfType(RecipientSettings.Recovery.class);

@@ -1,5 +1,7 @@
-package io.tidemark.pipeline.base.config;
+package io.tidemark.pipeline.keys.vault;
 
+import io.tidemark.pipeline.base.config.KeyProviderSettings;
+import io.tidemark.pipeline.base.config.KeyServerKind;
 import io.tidemark.pipeline.base.config.declaration.MountPath;
 import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.declaration.Setting.Disclosure;
@@ -11,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Declares and reads the settings {@code keys.provider.<name>.vault}. */
-final class VaultSettings {
+public final class VaultKind implements KeyServerKind {
     static final Setting<URI> ADDRESS = new Setting<>(
             "keys.provider.*.vault.address",
             new SettingType.ServerAddress(),
@@ -59,11 +61,23 @@ final class VaultSettings {
                     + " certificates that Java trusts.",
             "/etc/tidemark/vault-authority.pem");
 
-    static final List<Setting<?>> ALL = List.of(ADDRESS, NODE, MOUNT, TOKEN_FILE, NAMESPACE, TRUST);
+    @Override
+    public String word() {
+        return "vault";
+    }
 
-    private VaultSettings() {}
+    @Override
+    public String example() {
+        return "vault";
+    }
 
-    static Optional<KeyProviderSettings> read(SettingValues values, String name, String group) {
+    @Override
+    public List<Setting<?>> settings() {
+        return List.of(ADDRESS, NODE, MOUNT, TOKEN_FILE, NAMESPACE, TRUST);
+    }
+
+    @Override
+    public Optional<KeyProviderSettings> read(SettingValues values, String name, String group) {
         URI address = values.needed(ADDRESS, group, name);
         Path tokenFile = values.needed(TOKEN_FILE, group, name);
         String mount = values.required(MOUNT, name);
@@ -71,7 +85,7 @@ final class VaultSettings {
         Path trust = values.orNull(TRUST, name);
         return address == null || tokenFile == null
                 ? Optional.empty()
-                : Optional.of(new KeyProviderSettings.InVault(
+                : Optional.of(new VaultSettings(
                         name, address, mount, tokenFile, namespace, trust, null, values.numbered(NODE, name)));
     }
 }

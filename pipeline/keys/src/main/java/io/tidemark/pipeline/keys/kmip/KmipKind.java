@@ -1,6 +1,9 @@
-package io.tidemark.pipeline.base.config;
+package io.tidemark.pipeline.keys.kmip;
 
 import io.tidemark.kmip.client.KmipHost;
+import io.tidemark.pipeline.base.config.KeyProviderSettings;
+import io.tidemark.pipeline.base.config.KeyServerKind;
+import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.declaration.Setting.Disclosure;
 import io.tidemark.pipeline.base.config.declaration.SettingType;
@@ -12,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Declares and reads the settings {@code keys.provider.<name>.kmip}. */
-public final class KmipServerSettings {
+public final class KmipKind implements KeyServerKind {
     static final Setting<KmipHost> HOST = new Setting<>(
             "keys.provider.*.kmip.hosts.#",
             new SettingType.KmipServer(),
@@ -58,7 +61,7 @@ public final class KmipServerSettings {
             "The name in the server's certificate, if it is not the host's name. Without it, the host's name.",
             "appliance.example.com");
 
-    public static final Setting<String> CIPHER = new Setting<>(
+    static final Setting<String> CIPHER = new Setting<>(
             "keys.provider.*.kmip.ciphers.#",
             new SettingType.CipherName(),
             Disclosure.OPEN,
@@ -91,12 +94,38 @@ public final class KmipServerSettings {
                     + " that archiving can report what it waited for.",
             "30s");
 
-    static final List<Setting<?>> ALL = List.of(
-            HOST, CERTIFICATE, KEY, PASSWORD, TRUST, SERVER_NAME, CIPHER, CONNECT_TIMEOUT, REQUEST_TIMEOUT, DEADLINE);
+    @Override
+    public String word() {
+        return "kmip";
+    }
 
-    private KmipServerSettings() {}
+    @Override
+    public String example() {
+        return "kms";
+    }
 
-    static Optional<KeyProviderSettings> read(SettingValues values, String name, String group) {
+    @Override
+    public List<Setting<?>> settings() {
+        return List.of(
+                HOST,
+                CERTIFICATE,
+                KEY,
+                PASSWORD,
+                TRUST,
+                SERVER_NAME,
+                CIPHER,
+                CONNECT_TIMEOUT,
+                REQUEST_TIMEOUT,
+                DEADLINE);
+    }
+
+    @Override
+    public boolean encrypts() {
+        return true;
+    }
+
+    @Override
+    public Optional<KeyProviderSettings> read(SettingValues values, String name, String group) {
         List<KmipHost> hosts = values.numbered(HOST, name);
         Optional<Path> certificate = values.value(CERTIFICATE, name);
         Path key = values.orNull(KEY, name);
@@ -104,7 +133,7 @@ public final class KmipServerSettings {
         Optional<Path> trust = values.value(TRUST, name);
         String serverName = values.orNull(SERVER_NAME, name);
         List<String> ciphers = values.numbered(CIPHER, name);
-        KeyProviderSettings.InKmip.Waits waits = new KeyProviderSettings.InKmip.Waits(
+        KmipServerSettings.Waits waits = new KmipServerSettings.Waits(
                 values.required(CONNECT_TIMEOUT, name),
                 values.required(REQUEST_TIMEOUT, name),
                 values.required(DEADLINE, name));
@@ -122,7 +151,7 @@ public final class KmipServerSettings {
         }
         return hosts.isEmpty() || certificate.isEmpty() || trust.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new KeyProviderSettings.InKmip(
+                : Optional.of(new KmipServerSettings(
                         name, hosts, certificate.get(), key, password, trust.get(), serverName, ciphers, waits));
     }
 }

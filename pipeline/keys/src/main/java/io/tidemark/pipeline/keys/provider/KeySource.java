@@ -1,13 +1,7 @@
-package io.tidemark.pipeline.keys;
+package io.tidemark.pipeline.keys.provider;
 
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
-import io.tidemark.pipeline.keys.provider.FileKeyProvider;
-import io.tidemark.pipeline.keys.provider.KeyCreator;
-import io.tidemark.pipeline.keys.provider.KeyProvider;
-import io.tidemark.pipeline.keys.provider.KeyRingFile;
-import io.tidemark.pipeline.keys.provider.KeyWrapper;
-import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -19,24 +13,20 @@ import reactor.core.scheduler.Scheduler;
  * @param creator creates keys; null if the provider cannot do that
  * @param store takes principal keys of pg_tde
  */
-record KeySource(
+public record KeySource(
         RecipientKind kind,
         KeyProvider provider,
         @Nullable KeyWrapper wrapper,
         @Nullable KeyCreator creator,
         PrincipalKeyStore store) {
 
-    static KeySource file(KeyProviderSettings.FromFile settings, Scheduler files) {
+    public static KeySource file(KeyProviderSettings.FromFile settings, Scheduler files) {
         KeyProvider provider = new FileKeyProvider(settings.name(), settings.file(), files);
         return new KeySource(RecipientKind.FILE, provider, null, null, new KeyRingFile(settings.file()));
     }
 
     /** Returns the same source, but with another provider that fetches its keys. */
-    KeySource with(KeyProvider other) {
+    public KeySource with(KeyProvider other) {
         return new KeySource(kind, other, wrapper, creator, store);
-    }
-
-    Identity identity() {
-        return kind == RecipientKind.FILE ? new FileIdentity(provider) : new ServerIdentity(kind, provider, wrapper);
     }
 }

@@ -11,7 +11,6 @@ import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.ConfigurationReference;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
-import io.tidemark.pipeline.base.config.KeyProviderSettings.InKmip.Waits;
 import io.tidemark.pipeline.base.config.Limits;
 import io.tidemark.pipeline.base.config.MetricsAddress;
 import io.tidemark.pipeline.base.config.RecipientSettings;
@@ -25,6 +24,9 @@ import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.config.SettingOrigin;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
+import io.tidemark.pipeline.keys.kmip.KmipServerSettings.Waits;
+import io.tidemark.pipeline.keys.vault.VaultSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -346,14 +348,14 @@ final class ConfigurationReaderTest {
 
         assertThat(configuration.keys().providers().values())
                 .containsExactly(
-                        new KeyProviderSettings.InVault(
+                        new VaultSettings(
                                 "full",
                                 URI.create("http://127.0.0.1:8100"),
                                 "kv/pg",
                                 Path.of("/t"),
                                 "a/",
                                 Path.of("/ca")),
-                        new KeyProviderSettings.InVault(
+                        new VaultSettings(
                                 "plain", URI.create("https://vault:8200"), "secret", Path.of("/t"), null, null));
         assertThat(configuration.keys().recipients())
                 .containsExactly(new RecipientSettings.OfProvider("plain", "tidemark prod", How.GET));
@@ -413,7 +415,7 @@ final class ConfigurationReaderTest {
 
         assertThat(configuration.keys().providers().values())
                 .containsExactly(
-                        new KeyProviderSettings.InKmip(
+                        new KmipServerSettings(
                                 "full",
                                 List.of(
                                         new KmipHost("kms1.example.com", 5696),
@@ -426,7 +428,7 @@ final class ConfigurationReaderTest {
                                 "appliance",
                                 List.of("TLS_RSA_WITH_AES_128_CBC_SHA256"),
                                 new Waits(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(3))),
-                        new KeyProviderSettings.InKmip(
+                        new KmipServerSettings(
                                 "plain",
                                 List.of(new KmipHost("kms", 5696)),
                                 Path.of("/c.p12"),

@@ -1,0 +1,25 @@
+package io.tidemark.pipeline.keys.provider;
+
+import io.tidemark.crypto.tde.keys.ProviderFile;
+import io.tidemark.pipeline.base.config.KeyProviderSettings;
+import io.tidemark.pipeline.base.failure.UsageError;
+
+/** One configured key server. All that depends on the kind of a server begins here, so no other code names the kinds. */
+public interface ServerSettings extends KeyProviderSettings {
+    /** Returns the provider, with everything that it can do. Makes no connection yet. */
+    KeySource open(ServerResources resources);
+
+    /** Returns what {@code check} and the daemon's metrics ask about certificates and tokens. Makes no connection yet. */
+    ExaminedServer examined(ServerResources resources);
+
+    /**
+     * Returns the options with which pg_tde finds the key of this name at the same server.
+     *
+     * @throws UsageError from {@link #notForPgTde} if pg_tde could not use the server or the name
+     */
+    ProviderFile.Options forPgTde(String key);
+
+    static UsageError notForPgTde(KeyProviderSettings provider, String why, String hint) {
+        return new UsageError("key provider \"" + provider.name() + "\" cannot be one of pg_tde's: " + why, hint);
+    }
+}
