@@ -79,7 +79,7 @@ public final class KeyServers implements AutoCloseable {
                 : cached(((ServerSettings) settings).open(resources), cache);
     }
 
-    /** Returns a server itself, to ask it about its certificates and tokens. */
+    /** Returns a server itself, to ask it about its certificates and tokens. Each call reads its files anew. */
     public ExaminedServer examined(ServerSettings settings) {
         return settings.examined(resources);
     }

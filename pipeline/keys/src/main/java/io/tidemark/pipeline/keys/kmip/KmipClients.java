@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -93,6 +94,21 @@ public final class KmipClients implements ServerResources.Owner {
             client.close();
         }
         return client;
+    }
+
+    /** Does one piece of work with a client of its own, and then closes and forgets that client. */
+    <T> Mono<T> briefly(KmipServerSettings settings, TlsSource tls, Function<KmipClient, Mono<T>> work) {
+        return Mono.using(() -> client(settings, tls), work, this::release);
+    }
+
+    private synchronized void release(KmipClient client) {
+        made.remove(client);
+        client.close();
+    }
+
+    /** Returns how many clients are kept. */
+    synchronized int count() {
+        return made.size();
     }
 
     private static KmipSettings settings(KmipServerSettings settings) {

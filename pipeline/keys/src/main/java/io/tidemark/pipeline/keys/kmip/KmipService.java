@@ -24,6 +24,7 @@ public final class KmipService implements ExaminedServer {
     private final KmipServerSettings settings;
     private final KmipClients clients;
     private final TlsSource tls;
+    private final Mono<Void> allowed;
     private final Mono<KmipClient> all;
 
     /**
@@ -34,12 +35,11 @@ public final class KmipService implements ExaminedServer {
         this.settings = settings;
         this.clients = clients;
         this.tls = clients.tls(settings);
-        Mono<KmipClient> made = Mono.fromCallable(() -> {
-                    clients.requirePrivate(settings);
-                    return clients.client(settings, tls);
-                })
-                .subscribeOn(files);
-        this.all = clients.inTime(settings, made).cache();
+        Mono<Void> checking =
+                Mono.<Void>fromRunnable(() -> clients.requirePrivate(settings)).subscribeOn(files);
+        this.allowed = clients.inTime(settings, checking).cache();
+        this.all = allowed.then(Mono.fromCallable(() -> clients.client(settings, tls)))
+                .cache();
     }
 
     @Override
@@ -71,13 +71,13 @@ public final class KmipService implements ExaminedServer {
 
     /** Connects to one host and sends a request. Fails with {@code KmipException}, so that a report can show the details. */
     public <A> Mono<Seen<A>> look(KmipHost host, RequestPayload<A> payload) {
-        return Mono.using(
-                () -> clients.client(settings.withHosts(List.of(host)), tls),
+        return clients.briefly(
+                settings.withHosts(List.of(host)),
+                tls,
                 one -> one.examine(host)
                         .flatMap(report -> one.version()
                                 .flatMap(version ->
-                                        one.ask(payload, version).map(answer -> new Seen<>(report, version, answer)))),
-                KmipClient::close);
+                                        one.ask(payload, version).map(answer -> new Seen<>(report, version, answer)))));
     }
 
     /** @param version the version in which requests are sent */
@@ -85,7 +85,8 @@ public final class KmipService implements ExaminedServer {
 
     /** Returns what a new connection to one host shows. */
     public Mono<HostReport> examine(KmipHost host) {
-        return all.flatMap(client -> client.examine(host)).onErrorMap(KmipException.class, this::keysFailed);
+        return allowed.then(clients.briefly(settings, tls, client -> client.examine(host)))
+                .onErrorMap(KmipException.class, this::keysFailed);
     }
 
     @Override
@@ -114,7 +115,7 @@ public final class KmipService implements ExaminedServer {
     }
 
     private Mono<KmipTls> files() {
-        return all.then(clients.inTime(settings, tls.current())).onErrorMap(KmipException.class, this::keysFailed);
+        return allowed.then(clients.inTime(settings, tls.current())).onErrorMap(KmipException.class, this::keysFailed);
     }
 
     /** Returns a description of the owner for whom the server is asked, for messages. */

@@ -9,7 +9,7 @@ public interface ServerSettings extends KeyProviderSettings {
     /** Returns the provider, with everything that it can do. Makes no connection yet. */
     KeySource open(ServerResources resources);
 
-    /** Returns what {@code check} and the daemon's metrics ask about certificates and tokens. Makes no connection yet. */
+    /** Returns what {@code check} and the daemon's metrics ask about certificates and tokens. The daemon calls this every minute, so it must leave nothing behind. */
     ExaminedServer examined(ServerResources resources);
 
     /**
