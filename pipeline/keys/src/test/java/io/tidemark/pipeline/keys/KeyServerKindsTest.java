@@ -16,7 +16,6 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
@@ -41,9 +40,7 @@ final class KeyServerKindsTest {
             Clock.systemUTC());
 
     static Stream<Named<KeyServerKind>> kinds() {
-        return ServiceLoader.load(KeyServerKind.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .map(kind -> Named.of(kind.word(), kind));
+        return new KeyServerKinds().kinds().stream().map(kind -> Named.of(kind.word(), kind));
     }
 
     /** Returns a configuration with the example of each setting. */

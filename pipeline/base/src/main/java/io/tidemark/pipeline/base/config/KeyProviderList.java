@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 
 /** Declares and reads the settings {@code keys.provider}: a key file, or one of the registered kinds of server. */
@@ -24,12 +23,20 @@ final class KeyProviderList {
 
     private KeyProviderList() {}
 
+    /** {@code ServiceLoader} would search all jars at each start, and fails below a directory whose name ends with "!". */
     private static List<KeyServerKind> registered() {
-        List<KeyServerKind> kinds = new ArrayList<>();
-        for (KeyServerKind kind : ServiceLoader.load(KeyServerKind.class, KeyServerKind.class.getClassLoader())) {
-            kinds.add(kind);
+        try {
+            return Class.forName("io.tidemark.pipeline.keys.KeyServerKinds")
+                    .asSubclass(KeyServerKind.Registry.class)
+                    .getConstructor()
+                    .newInstance()
+                    .kinds();
+        } catch (ClassNotFoundException belowKeys) {
+            // Only the tests of the lower modules run without the module keys.
+            return List.of();
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot make the kinds of key server", e);
         }
-        return kinds;
     }
 
     static Optional<KeyProviderSettings> read(SettingValues values, String name) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A kind of key server, as the configuration sees it. Each kind is a package below {@code keys}, which lies above this module. It is
- * registered there by a line in {@code META-INF/services}.
+ * A kind of key server, as the configuration sees it. Each kind is a package below {@code keys}, which lies above this module, and is
+ * registered in {@code keys.KeyServerKinds}.
  */
 public interface KeyServerKind {
     /** Returns the part of a setting's key that follows the provider's name. */
@@ -24,5 +24,9 @@ public interface KeyServerKind {
     /** Returns whether the server can encrypt with a key that never leaves it. */
     default boolean encrypts() {
         return false;
+    }
+
+    interface Registry {
+        List<KeyServerKind> kinds();
     }
 }
