@@ -51,7 +51,7 @@ import io.tidemark.pipeline.check.store.LifecycleProbe;
 import io.tidemark.pipeline.check.store.StoreProbe;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.kmip.KmipService;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;

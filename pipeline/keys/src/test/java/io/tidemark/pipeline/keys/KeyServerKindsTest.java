@@ -8,7 +8,7 @@ import io.tidemark.pipeline.base.config.KeySettings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.keys.provider.KeySource;
-import io.tidemark.pipeline.keys.provider.ServerSettings;
+import io.tidemark.pipeline.keys.server.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,7 +18,7 @@ public interface KeyServerKind {
 
     List<Setting<?>> settings();
 
-    /** Returns the provider {@code name}, or reports its faults at {@code group}. The result is a {@code keys.provider.ServerSettings}. */
+    /** Returns the provider {@code name}, or reports its faults at {@code group}. The result is a {@code keys.server.ServerSettings}. */
     Optional<KeyProviderSettings> read(SettingValues values, String name, String group);
 
     /** Returns whether the server can encrypt with a key that never leaves it. */

@@ -9,7 +9,7 @@ import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.Verdict;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

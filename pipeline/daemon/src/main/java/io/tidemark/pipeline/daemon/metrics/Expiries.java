@@ -9,7 +9,7 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.metrics.Standing.Expiry;
 import io.tidemark.pipeline.keys.ProviderCertificates;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
 import io.tidemark.pipeline.keys.tde.TdeCertificates;
 import io.tidemark.pipeline.runtime.Site;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.keys.kmip;
 
-import static io.tidemark.pipeline.keys.provider.ServerSettings.notForPgTde;
+import static io.tidemark.pipeline.keys.server.ServerSettings.notForPgTde;
 
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.keys.provider.KeySource;
-import io.tidemark.pipeline.keys.provider.ServerResources;
-import io.tidemark.pipeline.keys.provider.ServerSettings;
+import io.tidemark.pipeline.keys.server.ServerResources;
+import io.tidemark.pipeline.keys.server.ServerSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.kmip.tls.TlsSource;
 import io.tidemark.pipeline.base.failure.KeysFailed;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

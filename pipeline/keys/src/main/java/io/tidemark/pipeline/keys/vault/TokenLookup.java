@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.keys.vault;
 
-import io.tidemark.pipeline.keys.provider.ExaminedServer.Expiring;
-import io.tidemark.pipeline.keys.provider.ExaminedServer.Lasting;
-import io.tidemark.pipeline.keys.provider.ExaminedServer.Token;
-import io.tidemark.pipeline.keys.provider.ExaminedServer.Unknown;
+import io.tidemark.pipeline.keys.server.ExaminedServer.Expiring;
+import io.tidemark.pipeline.keys.server.ExaminedServer.Lasting;
+import io.tidemark.pipeline.keys.server.ExaminedServer.Token;
+import io.tidemark.pipeline.keys.server.ExaminedServer.Unknown;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

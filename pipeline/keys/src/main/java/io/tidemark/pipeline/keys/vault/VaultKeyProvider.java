@@ -6,9 +6,9 @@ import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import io.netty.bootstrap.Bootstrap;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.CheckValue;
+import io.tidemark.pipeline.base.config.ProxySettings;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
@@ -16,6 +16,8 @@ import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
+import io.tidemark.pipeline.keys.server.ServerResources;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.security.SecureRandom;
 import java.util.List;
@@ -78,6 +80,18 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
                 new TimeLimit(place.deadline(), timers));
         this.making = new VaultKeyCreation(place, session, refusals);
         this.random = random;
+    }
+
+    static VaultKeyProvider of(VaultSettings settings, ServerResources resources) {
+        ProxySettings through = resources.proxy().get();
+        return new VaultKeyProvider(
+                settings.name(),
+                VaultPlace.of(settings),
+                () -> resources.loops().get().connecting(),
+                () -> through == null ? null : through.read(resources.environment()),
+                resources.files(),
+                resources.timers().get(),
+                resources.random());
     }
 
     @Override

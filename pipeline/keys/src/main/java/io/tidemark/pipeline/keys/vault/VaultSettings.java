@@ -3,11 +3,10 @@ package io.tidemark.pipeline.keys.vault;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.base.config.PrivateFile;
-import io.tidemark.pipeline.base.config.ProxySettings;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.provider.KeySource;
-import io.tidemark.pipeline.keys.provider.ServerResources;
-import io.tidemark.pipeline.keys.provider.ServerSettings;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
+import io.tidemark.pipeline.keys.server.ServerResources;
+import io.tidemark.pipeline.keys.server.ServerSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,25 +45,13 @@ public record VaultSettings(
 
     @Override
     public KeySource open(ServerResources resources) {
-        VaultKeyProvider vault = provider(resources);
+        VaultKeyProvider vault = VaultKeyProvider.of(this, resources);
         return new KeySource(RecipientKind.VAULT, vault, null, vault, vault);
     }
 
     @Override
     public ExaminedServer examined(ServerResources resources) {
-        return provider(resources);
-    }
-
-    private VaultKeyProvider provider(ServerResources resources) {
-        ProxySettings through = resources.proxy().get();
-        return new VaultKeyProvider(
-                name,
-                VaultPlace.of(this),
-                () -> resources.loops().get().connecting(),
-                () -> through == null ? null : through.read(resources.environment()),
-                resources.files(),
-                resources.timers().get(),
-                resources.random());
+        return VaultKeyProvider.of(this, resources);
     }
 
     @Override

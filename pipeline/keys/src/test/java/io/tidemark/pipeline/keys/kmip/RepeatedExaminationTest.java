@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.kmip.testing.Dialect;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.keys.KeyServers;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.io.IOException;
 import java.nio.file.Files;

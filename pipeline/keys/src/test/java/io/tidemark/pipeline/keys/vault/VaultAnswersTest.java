@@ -2,9 +2,9 @@ package io.tidemark.pipeline.keys.vault;
 
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
-import io.tidemark.pipeline.keys.provider.ExaminedServer;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import io.tidemark.sinks.testing.cloud.AnswerContract;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp.Reply;

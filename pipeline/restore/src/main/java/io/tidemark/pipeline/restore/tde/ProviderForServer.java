@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.pipeline.keys.provider.ServerSettings.notForPgTde;
+import static io.tidemark.pipeline.keys.server.ServerSettings.notForPgTde;
 
 import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.crypto.tde.keys.ProviderFile;
@@ -11,7 +11,7 @@ import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.config.KeyProviderSettings.FromFile;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KmipServerSettings;
-import io.tidemark.pipeline.keys.provider.ServerSettings;
+import io.tidemark.pipeline.keys.server.ServerSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

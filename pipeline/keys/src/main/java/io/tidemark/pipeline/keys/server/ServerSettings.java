@@ -1,8 +1,9 @@
-package io.tidemark.pipeline.keys.provider;
+package io.tidemark.pipeline.keys.server;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.provider.KeySource;
 
 /** One configured key server. All that depends on the kind of a server begins here, so no other code names the kinds. */
 public interface ServerSettings extends KeyProviderSettings {

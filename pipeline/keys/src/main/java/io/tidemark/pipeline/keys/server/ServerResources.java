@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.keys.provider;
+package io.tidemark.pipeline.keys.server;
 
 import io.tidemark.pipeline.base.config.ProxySettings;
 import io.tidemark.pipeline.base.event.EventLog;

@@ -1,0 +1,11 @@
+/**
+ * What each kind of key server gives to the rest of the program, and what it gets.
+ * Start with {@link io.tidemark.pipeline.keys.server.ServerSettings}.
+ * Flow: KeyServerKind -> ServerSettings -> the provider, its certificates and tokens, or pg_tde's options for it.
+ * Never names a kind of server.
+ * Source: {@code CONTRIBUTING.md}, which has the steps for a new kind.
+ */
+@NullMarked
+package io.tidemark.pipeline.keys.server;
+
+import org.jspecify.annotations.NullMarked;
