@@ -13,6 +13,8 @@ import io.tidemark.pipeline.tools.scratch.PostgresServer;
 import io.tidemark.pipeline.tools.scratch.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -64,13 +66,22 @@ final class PluginCallsTest {
         Path socket = sockets.resolve("tidemark");
         Cluster.await(
                 cluster.serverOn("data"),
-                () -> Files.exists(socket) || !process.process().isAlive(),
+                () -> listens(socket) || !process.process().isAlive(),
                 "the socket");
         assertThat(socket).as(process.errors()).exists();
         PluginClient client = PluginClient.onSocket(socket);
         ends.add(client::close);
         ends.add(process::killNow);
         return client;
+    }
+
+    /** The socket's file exists some milliseconds before the process listens. */
+    private static boolean listens(Path socket) {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return channel.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
     }
 
     private static List<Path> ready(PostgresServer server) throws IOException {
