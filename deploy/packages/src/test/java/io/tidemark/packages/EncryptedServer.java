@@ -55,6 +55,8 @@ record EncryptedServer(String programs) {
                 .replace("kms.example.com", "localhost")
                 .replaceFirst("pg_ctl restart .*", "sudo systemctl restart " + UNIT));
         host.sql("ALTER SYSTEM SET pg_tde.enforce_encryption = on");
+        // ANALYZE copies values into pg_statistic, and pg_tde encrypts no catalog.
+        host.sql("ALTER SYSTEM SET autovacuum = off");
     }
 
     /** Runs {@code setup} for the bucket, and restarts the server as it says. */
