@@ -242,11 +242,12 @@ public final class ConfiguredKeys {
                 : provider(name);
     }
 
-    /** Returns the providers that are servers, to ask them about themselves. */
+    /** Returns the providers that are servers, to ask them about themselves. Those with a token come last. */
     public List<ExaminedServer> examined() {
         return settings.providers().values().stream()
                 .filter(ServerSettings.class::isInstance)
                 .map(server -> servers.examined((ServerSettings) server))
+                .sorted(Comparator.comparing(ExaminedServer::hasToken))
                 .toList();
     }
 

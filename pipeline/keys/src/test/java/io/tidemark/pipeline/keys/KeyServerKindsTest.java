@@ -8,6 +8,7 @@ import io.tidemark.pipeline.base.config.KeySettings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.keys.provider.KeySource;
+import io.tidemark.pipeline.keys.server.ExaminedServer;
 import io.tidemark.pipeline.keys.server.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +49,10 @@ final class KeyServerKindsTest {
         List<String> set = kind.settings().stream()
                 .map(setting -> setting.pattern().replace("*", "ours").replace("#", "0") + "=" + setting.example())
                 .toList();
+        return read(set);
+    }
+
+    private static KeySettings read(List<String> set) {
         return ConfigurationReader.read("/dev/null", set, Map.of(), ROOT)
                 .configuration()
                 .keys();
@@ -59,6 +64,21 @@ final class KeyServerKindsTest {
                 .containsExactlyInAnyOrderElementsOf(Stream.of(RecipientKind.values())
                         .map(RecipientKind::word)
                         .toList());
+    }
+
+    /** This is the order of the findings in the JSON of {@code check}. */
+    @Test
+    void kmipServers_areExaminedBeforeVault_whateverTheirNames() {
+        List<String> set = List.of(
+                "keys.provider.a.vault.address=https://vault.example.com",
+                "keys.provider.a.vault.token-file=/token",
+                "keys.provider.b.kmip.hosts=kms.example.com",
+                "keys.provider.b.kmip.certificate=/client.pem",
+                "keys.provider.b.kmip.trust=/authority.pem");
+        ConfiguredKeys keys =
+                new ConfiguredKeys(read(set), Map.of(), new SecureRandom(), Schedulers.immediate(), servers);
+
+        assertThat(keys.examined()).map(ExaminedServer::provider).containsExactly("b", "a");
     }
 
     @ParameterizedTest

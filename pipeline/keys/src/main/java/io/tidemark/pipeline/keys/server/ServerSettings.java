@@ -5,7 +5,7 @@ import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.KeySource;
 
-/** One configured key server. All that depends on the kind of a server begins here, so no other code names the kinds. */
+/** One configured key server. Each kind implements this with a record of its settings. */
 public interface ServerSettings extends KeyProviderSettings {
     /** Returns the provider, with everything that it can do. Makes no connection yet. */
     KeySource open(ServerResources resources);

@@ -1,5 +1,5 @@
 /**
- * What each kind of key server gives to the rest of the program, and what it gets.
+ * The interfaces that each kind of key server implements, and the threads and connections that all kinds share.
  * Start with {@link io.tidemark.pipeline.keys.server.ServerSettings}.
  * Flow: KeyServerKind -> ServerSettings -> the provider, its certificates and tokens, or pg_tde's options for it.
  * Never names a kind of server.
