@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.repository.catalog.names.RemovedObject;
-import io.tidemark.pipeline.repository.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.search.before.Candidates;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.find.SearchEnd;
+import io.tidemark.pipeline.search.names.RemovedObject;
+import io.tidemark.pipeline.search.names.RemovedObjects;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.repository.catalog.names.WantedName;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import io.tidemark.pipeline.search.find.LogQuery;
 import io.tidemark.pipeline.search.find.TimeWindow;
+import io.tidemark.pipeline.search.names.WantedName;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;

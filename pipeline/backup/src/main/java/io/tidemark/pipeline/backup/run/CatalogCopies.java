@@ -11,7 +11,7 @@ import io.tidemark.pipeline.repository.catalog.cluster.ClusterFiles;
 import io.tidemark.pipeline.repository.catalog.cluster.RequiredParts;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
-import io.tidemark.pipeline.repository.catalog.names.BackupNames;
+import io.tidemark.pipeline.search.names.BackupNames;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

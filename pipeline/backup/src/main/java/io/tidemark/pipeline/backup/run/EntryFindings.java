@@ -11,7 +11,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.FileState;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
-import io.tidemark.pipeline.repository.catalog.names.BackupNames;
+import io.tidemark.pipeline.search.names.BackupNames;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.rescue.dump;
 
-import io.tidemark.pipeline.repository.catalog.names.WantedName;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.tde.DatabaseKeys;
+import io.tidemark.pipeline.search.names.WantedName;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

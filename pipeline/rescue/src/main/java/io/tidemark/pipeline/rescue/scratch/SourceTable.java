@@ -8,7 +8,7 @@ import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.PostgresConnection;
-import io.tidemark.pipeline.repository.catalog.names.WantedName;
+import io.tidemark.pipeline.search.names.WantedName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

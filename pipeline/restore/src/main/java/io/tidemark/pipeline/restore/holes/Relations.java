@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.restore.holes;
 
 import static io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding.mayBeGuessedAs;
-import static io.tidemark.pipeline.repository.catalog.names.BackupNames.FIRST_OF_USERS;
+import static io.tidemark.pipeline.search.names.BackupNames.FIRST_OF_USERS;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
-import io.tidemark.pipeline.repository.catalog.names.WantedName;
+import io.tidemark.pipeline.search.names.WantedName;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;

@@ -6,7 +6,6 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
-import io.tidemark.pipeline.repository.catalog.names.BackupNames;
 import io.tidemark.pipeline.repository.catalog.pack.PackReader;
 import io.tidemark.pipeline.repository.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.repository.catalog.pack.StoredChunks;
@@ -20,6 +19,7 @@ import io.tidemark.pipeline.restore.draft.ReplayedDatabases;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.search.names.BackupNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

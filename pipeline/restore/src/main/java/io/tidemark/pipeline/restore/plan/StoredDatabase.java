@@ -5,7 +5,7 @@ import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
 import io.tidemark.pipeline.postgres.wal.heap.HeapPage;
 import io.tidemark.pipeline.postgres.wal.heap.HeapRow;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
-import io.tidemark.pipeline.repository.catalog.names.StoredVersion;
+import io.tidemark.pipeline.search.names.StoredVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.tidemark.pipeline.search.before;
 
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.wal.RowChange;
-import io.tidemark.pipeline.repository.catalog.names.RemovedObject;
-import io.tidemark.pipeline.repository.catalog.names.RemovedObject.How;
-import io.tidemark.pipeline.repository.catalog.names.RemovedObjects;
-import io.tidemark.pipeline.repository.catalog.names.WantedName;
-import io.tidemark.pipeline.repository.catalog.rows.WantedRows;
+import io.tidemark.pipeline.search.names.RemovedObject;
+import io.tidemark.pipeline.search.names.RemovedObject.How;
+import io.tidemark.pipeline.search.names.RemovedObjects;
+import io.tidemark.pipeline.search.names.WantedName;
+import io.tidemark.pipeline.search.rows.WantedRows;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.tidemark.pipeline.search.find;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.sequential;
 
-import io.tidemark.pipeline.repository.catalog.names.WantedName;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.search.names.WantedName;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.search.find;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.pipeline.repository.catalog.rows.TableRows;
+import io.tidemark.pipeline.search.rows.TableRows;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
