@@ -180,7 +180,7 @@ final class AgedRepository {
                         List.of(),
                         List.of(),
                         Set.of(),
-                        ChangedFiles.UNKNOWN));
+                        ChangedFiles.UNKNOWN, null));
     }
 
     private void segment(ObjectName name) {

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.catalog.segments.PieceNames;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.sinks.ObjectName;
@@ -107,8 +108,7 @@ final class AbsenceProof {
         // writeTimeLineHistory.
         if (file instanceof WalFileName.History history && history.timeline().number() > 1) {
             return anyOnTimeline(history.timeline())
-                    .switchIfEmpty(new StreamedSegments(repository.objects(), system)
-                            .pieces(history.timeline(), Lsn.INVALID)
+                    .switchIfEmpty(new PieceNames(repository.store(), system).pieces(history.timeline(), Lsn.INVALID)
                             .next()
                             .map(piece -> "streamed WAL of the timeline is there: " + piece.objectName()))
                     .switchIfEmpty(Mono.defer(() -> descendant(history.timeline(), Lsn.INVALID)));

@@ -185,7 +185,7 @@ final class SegmentFlow {
         if (found.isOfNewerServer()) {
             return facts.with("inspected", 0);
         }
-        Facts all = LogFactsField.into(facts, inspector.facts(found.badRecords()));
+        Facts all = LogFactsField.into(facts, inspector.facts(found));
         Instant modified = segment.modified();
         if (!inspector.isSwitched()) {
             return segment.extent() == Extent.WHOLE ? SegmentEnding.full(all) : all;

@@ -10,7 +10,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.standby.Lack;
-import io.tidemark.pipeline.archive.standby.MissingCommits;
+import io.tidemark.pipeline.repository.catalog.view.CommitsAfter;
 import io.tidemark.pipeline.archive.standby.OtherTimelines;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
@@ -63,30 +63,30 @@ final class StandbyLag {
      * Looks for commits on the timelines that the standby can still follow.
      *
      * @param position up to where it has WAL, or will have replayed it
-     * @param segmentsToCount see {@link MissingCommits}
+     * @param segmentsToCount see {@link CommitsAfter}
      */
     List<Lack> after(Lsn replayed, Lsn position, int segmentsToCount) {
         return inEach(repository -> {
-            MissingCommits search = new MissingCommits(
-                    repository.name(), origin.system(), origin.segmentSize(), position, segmentsToCount);
+            CommitsAfter search = new CommitsAfter(
+                    origin.system(), origin.segmentSize(), position, segmentsToCount);
             Mono<Lack> found = watch.limited(repository, keyLimit)
                     .use(opened -> sequential(() -> {
                         TimelinePath path = path(replayed, opened.objects());
                         return search.list(opened.store(), path)
-                                ? search.read(opened.objects(), path).orElse(null)
+                                ? search.read(opened.objects(), path).map(commits -> Lack.of(repository.name(), search, commits)).orElse(null)
                                 : null;
                     }))
                     .onErrorResume(
                             why -> why instanceof KeysFailed
                                     && withoutArchive == WithoutArchive.GO_ON
-                                    && !search.after(why).isSeen(),
+                                    && !search.reach().isValid(),
                             why -> byNames(repository, search, replayed, (KeysFailed) why));
-            return watched(repository, found).onErrorResume(Exception.class, why -> Mono.just(search.after(why)));
+            return watched(repository, found).onErrorResume(Exception.class, why -> Mono.just(Lack.of(repository.name(), search, why)));
         });
     }
 
     /** A key that is wrong, and not just away, may mean that this is not the cluster's repository. Then missing names prove nothing. */
-    private Mono<Lack> byNames(ConfiguredRepository repository, MissingCommits search, Lsn replayed, KeysFailed why) {
+    private Mono<Lack> byNames(ConfiguredRepository repository, CommitsAfter search, Lsn replayed, KeysFailed why) {
         return sequential(() -> {
             watch.note(why);
             ObjectStore store = awaitOptional(repository.store()).orElseThrow(() -> why);
@@ -94,7 +94,7 @@ final class StandbyLag {
             TimelinePath path = path(replayed, null);
             TimelineId next = TimelineId.of(path.timeline().number() + 1);
             return search.list(store, path) || !why.isTransient()
-                    ? search.after(why)
+                    ? Lack.of(repository.name(), search, why)
                     : awaitOptional(taken(repository, store, next)).orElse(null);
         });
     }

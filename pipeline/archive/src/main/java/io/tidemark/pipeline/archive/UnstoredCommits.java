@@ -1,12 +1,9 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.pipeline.base.control.Await.await;
-import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.pipeline.base.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
@@ -15,14 +12,11 @@ import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
-import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
-import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
-import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import java.io.IOException;
 import java.time.Duration;
@@ -89,32 +83,15 @@ final class UnstoredCommits {
         }
         Lsn known =
                 Collections.min(List.of(replay.lastPosition(size), Objects.requireNonNullElse(leg.end(), LogSpan.END)));
-        return window.gaps() > 0
+        return window.gaps() > 0 || window.conflict() != null
                 ? Optional.of(known)
                 : awaitOptional(repository
-                        .use(opened -> sequential(() -> after(known, opened.objects())))
+                        .use(opened -> sequential(() -> new WalEnds(opened.objects(), origin.system(), size).reach(path, known)))
                         .timeout(PATIENCE, files)
                         .onErrorComplete());
     }
 
-    /** Pieces are deleted after their segment was archived, so they are listed first. */
-    private Lsn after(Lsn known, SealedObjects objects) {
-        for (Lsn at = known; ; ) {
-            WalSegmentName next = path.segmentAt(at, size);
-            StreamedSegments.Cover streamed =
-                    await(new StreamedSegments(objects, origin.system()).coverWithin(next, size));
-            SegmentRuns archived = SegmentRuns.of(awaitList(objects.names(ObjectNames.runPrefix(origin.system(), next))
-                            .mapNotNull(ObjectNames::archivedSegment))
-                    .stream());
-            if (!archived.contains(next) && !streamed.isWhole()) {
-                return Collections.max(List.of(at, streamed.end()));
-            }
-            at = next.end(size);
-            while (archived.contains(path.segmentAt(at, size))) {
-                at = at.plus(size.bytes());
-            }
-        }
-    }
+
 
     private Optional<Instant> firstCommitAfter(Lsn stored) {
         List<Instant> commits = new ArrayList<>();

@@ -17,11 +17,11 @@ import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import java.time.Clock;
 import java.time.Duration;
@@ -102,12 +102,12 @@ record HealthProbe(
                         systems,
                         Probe.known(local).orElse(null),
                         clock.instant(),
-                        any -> new BadRecordSearch())
+                        any -> new ReplayStops())
                 .withNoticeOf(opened);
         RecoveryWindow first = outlook.window();
         if (first != null && first.gaps() > 0) {
             // A listing that runs while segments are stored may show a new one without an older one.
-            RecoveryWindow again = new RecoveryReader(new Inventory(opened, first.system())).window();
+            RecoveryWindow again = new WalView(new Inventory(opened, first.system())).window();
             outlook = outlook.with(
                     again.missing().stream().anyMatch(first.missing()::contains) ? again : again.withoutGaps());
         }

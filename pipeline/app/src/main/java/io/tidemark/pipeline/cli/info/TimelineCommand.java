@@ -16,6 +16,7 @@ import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import io.tidemark.pipeline.maintenance.expire.ExpireOperation;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.search.Answer;
 import io.tidemark.pipeline.search.page.RecoveryPage;
@@ -43,7 +44,8 @@ import reactor.core.publisher.Mono;
             "tidemark timeline --html shop.html      one file with a picture, for a browser or a mail",
             "tidemark timeline --json",
             "tidemark timeline --abandon 2           timeline 2 was a trial: restores ignore it",
-            "tidemark timeline --abandon 2 --undo    takes that back"
+            "tidemark timeline --abandon 2 --undo    takes that back",
+            "tidemark timeline --keep-branch NAME    after conflicting WAL: this branch is production"
         })
 public final class TimelineCommand implements Verb {
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
@@ -69,6 +71,14 @@ public final class TimelineCommand implements Verb {
     @Nullable
     String abandon;
 
+    @Option(
+            names = "--keep-branch",
+            paramLabel = "NAME",
+            description =
+                    "Record in the repositories which branch of conflicting WAL is production. `tidemark check` shows the names.")
+    @Nullable
+    String keep;
+
     @Option(names = "--undo", description = "With --abandon: use the timeline again.")
     boolean undo;
 
@@ -84,6 +94,10 @@ public final class TimelineCommand implements Verb {
     public ExitCode run(CommandContext context) {
         if (json && html != null) {
             throw new UsageError("--json and --html: give only one of them");
+        }
+        if (keep != null) {
+            keep(context, BranchName.parse("--keep-branch", keep));
+            return ExitCode.DONE;
         }
         if (abandon != null) {
             decide(context, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
@@ -131,6 +145,25 @@ public final class TimelineCommand implements Verb {
                         timeline,
                         undo ? Abandonment.Decision.UNDO : Abandonment.Decision.ABANDON,
                         repository -> print(context, repository, timeline));
+    }
+
+    private void keep(CommandContext context, BranchName branch) {
+        if (html != null || abandon != null || undo || system != null) {
+            throw new UsageError(
+                    "--keep-branch goes only with --repository and --json", "to take a decision back, keep the other branch");
+        }
+        new ExpireOperation(context.site(), context.cluster())
+                .keep(context.configuration().repositories(chosen), branch, kept -> {
+                    if (json) {
+                        context.console().out().json(kept);
+                        return;
+                    }
+                    String remedy = kept.remedy();
+                    context.console()
+                            .report(remedy == null ? Console.Weight.GOOD : Console.Weight.NEEDS_A_PERSON)
+                            .println("timeline " + kept.timeline() + " in repository \"" + kept.repository() + "\": "
+                                    + (remedy == null ? "restores follow branch " + kept.branch() : remedy));
+                });
     }
 
     private record Decided(String repository, long timeline, boolean abandoned) {}

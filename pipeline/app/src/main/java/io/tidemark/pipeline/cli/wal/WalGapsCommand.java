@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "gaps",
         description =
-                "Shows which WAL is missing in each repository, since when, whether it expired or was lost, and which moments cannot be "
+                "Shows which WAL is missing in each repository, since when, why, and which moments cannot be "
                         + "restored because of it. The exit code is 4 while a gap prevents a restore to the newest moment. A new backup solves that.",
         footer = {
             "tidemark wal gaps",

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
@@ -51,8 +52,9 @@ final class WalGapsText {
         WalGap blocking = report.blocking();
         if (blocking != null) {
             lines.add("  no restore can reach the newest moment until you take a new backup: `tidemark backup`");
-            lines.add(
-                    "  if another repository has the missing segments: " + ShownCommand.of("copy", "--to", repository));
+            if (blocking.cause() == GapCause.MISSING || blocking.cause() == GapCause.EXPIRED) {
+                lines.add("  if another repository has the missing segments: " + ShownCommand.of("copy", "--to", repository));
+            }
         }
         return lines;
     }
@@ -62,7 +64,12 @@ final class WalGapsText {
                 + (gap.segments() == 1
                         ? "segment " + gap.first()
                         : gap.segments() + " segments, " + gap.first() + " to " + gap.last())
-                + (gap.why() == WalGap.Why.EXPIRED ? ", expired" : ", lost"));
+                + switch (gap.cause()) {
+                    case EXPIRED -> ", expired";
+                    case MISSING -> ", lost";
+                    case DAMAGED -> ", damaged";
+                    case MINIMAL, BREAK, UNREADABLE -> ", " + gap.cause().words();
+                });
         Instant lastCommit = gap.lastCommit();
         lines.add("    last commit before it  "
                 + (lastCommit == null ? "none in the archive" : TargetTime.in(lastCommit, here)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.json.Json;
@@ -20,7 +21,7 @@ final class WalGapsTextTest {
             WalSegmentName.parse("000000010000000000000004"),
             WalSegmentName.parse("000000010000000000000005"),
             2,
-            WalGap.Why.LOST,
+            WalGap.Why.LOST, GapCause.MISSING,
             NOON,
             new BackupLabel("20261122T020000Z-0a1b2c"),
             null,

@@ -100,7 +100,7 @@ final class PieceSweep {
         ArchiveLookup archive = new ArchiveLookup(streamed);
         waiting.forEach((segment, since) -> {
             if ((round - since < PATIENT_ROUNDS || round % PATIENT_ROUNDS == 0) && archive.has(segment)) {
-                delete(streamed.namesIn(segment, size));
+                delete(streamed.names().namesIn(segment, size));
                 waiting.remove(segment, since);
             }
         });

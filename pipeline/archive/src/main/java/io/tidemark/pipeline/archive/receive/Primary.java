@@ -22,8 +22,8 @@ import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.repository.catalog.segments.PieceNames;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.repository.catalog.segments.WalState;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.nio.ByteBuffer;
@@ -188,8 +188,7 @@ record Primary(
                     .ofType(CatalogName.Segment.class)
                     .filter(name -> name.segment().fits(size))
                     .map(name -> name.segment().end(size));
-            Flux<Lsn> streamed = new StreamedSegments(repository.objects(), system)
-                    .pieces(timeline, flushed.alignedDown(size.bytes()))
+            Flux<Lsn> streamed = new PieceNames(repository.store(), system).pieces(timeline, flushed.alignedDown(size.bytes()))
                     .map(StreamPiece::end);
             stored = await(archived.concatWith(streamed).reduce(stored, BinaryOperator.maxBy(Lsn::compareTo)));
         }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.archive.standby;
 
-import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNullElse;
@@ -14,6 +13,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class OtherTimelines {
         }
         Instant own = requireNonNullElse(state.lastCommit(), Instant.EPOCH);
         Lsn archived = state.replayed().plus(-log.segmentSize().bytes());
-        for (LogSpan span : await(log.spansFrom(WalSegmentName.of(path.timeline(), archived, log.segmentSize())))) {
+        for (LogSpan span : new WalEnds(log).spansFrom(WalSegmentName.of(path.timeline(), archived, log.segmentSize()))) {
             int order = span.timeline().compareTo(path.timeline());
             Instant last = order < 0
                     ? own

@@ -67,7 +67,7 @@ final class ReceiverCostTest {
             if (number % 5_000 == 0 && !timeline.equals(TIMELINE)) {
                 piece(timeline, start, 100);
                 bucket.names.add(
-                        new TimelineMark(SYSTEM, timeline, 2).objectName().value());
+                        new TimelineMark(SYSTEM, timeline, TimelineMark.Subject.TIMELINE, 2).objectName().value());
                 promoteTo(timeline.number() + 1);
             } else {
                 archive(WalSegmentName.of(timeline, start, SIZE));
@@ -98,7 +98,7 @@ final class ReceiverCostTest {
         }
         StreamedSegments streamed = new StreamedSegments(repository.objects(), SYSTEM);
         assertThat(streamed.coverWithin(CURRENT, SIZE).block().end()).isEqualTo(END.plus(100));
-        assertThat(streamed.pieces(TIMELINE, END).count().block()).isOne();
+        assertThat(streamed.names().pieces(TIMELINE, END).count().block()).isOne();
         assertThat(repository
                         .objects()
                         .names(

@@ -21,7 +21,7 @@ import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.stage.tar.TarEntry;
 import io.tidemark.sinks.ObjectMissing;
 import java.io.IOException;
@@ -84,7 +84,7 @@ final class LastWalOfStandby {
         }
         WalSegmentName needed = reading.wal().last();
         WalSegmentSize size = server.segmentSize();
-        return new StoredSegments(run.targets().remaining().get(0).objects(), server.system())
+        return WalView.archived(run.targets().remaining().get(0).objects(), server.system())
                 .find(needed)
                 .map(found -> false)
                 .onErrorResume(Exception.class, why -> Mono.just(why instanceof ObjectMissing))

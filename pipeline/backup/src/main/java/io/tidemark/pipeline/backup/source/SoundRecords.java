@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.sinks.StoredObject;
 import java.util.List;
 import reactor.core.publisher.Flux;
@@ -37,7 +38,7 @@ record SoundRecords(Header backup, WalArrival.Span span) {
         WalSegmentSize size = backup.cluster().segmentSize();
         SystemIdentifier system = backup.cluster().systemIdentifier();
         LogSpan all = new LogSpan(span.first(), span.last());
-        StoredSegments stored = new StoredSegments(target.objects(), system).knowing(listed);
+        StoredSegments stored = WalView.archived(target.objects(), system).knowing(listed);
         StoredSegments earlier =
                 all.count(size) <= AT_ONCE ? stored : new ArchivedLog(target.objects(), system, size).indexedSegments();
         return Flux.fromStream(() -> all.names(size, LogSpan.Order.OLDEST_FIRST))

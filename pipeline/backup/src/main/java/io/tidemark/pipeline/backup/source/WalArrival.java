@@ -14,7 +14,7 @@ import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.sinks.StoredObject;
 import java.time.Clock;
 import java.time.Duration;
@@ -236,7 +236,7 @@ final class WalArrival {
             if (name instanceof CatalogName.AsFound encrypted
                     && encrypted.segment().compareTo(from) >= 0
                     && encrypted.segment().compareTo(last) <= 0) {
-                return new StoredSegments(target.objects(), system)
+                return WalView.archived(target.objects(), system)
                         .find(encrypted.segment())
                         .thenReturn(encrypted.segment())
                         .onErrorComplete(Unreadable::isDamagedOrMissing);

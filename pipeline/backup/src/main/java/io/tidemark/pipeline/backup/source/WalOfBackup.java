@@ -11,7 +11,7 @@ import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -64,7 +64,7 @@ final class WalOfBackup {
             Reading reading = new Reading(records);
             return segments()
                     .transform(
-                            inTurn(segment -> new StoredSegments(target.objects(), system).content(segment, size), 1))
+                            inTurn(segment -> WalView.archived(target.objects(), system).content(segment, size), 1))
                     .doOnNext(reading::feed)
                     .takeUntil(buffer -> reading.isOver() || !isWanted.getAsBoolean())
                     .then(Mono.fromSupplier(() -> !isWanted.getAsBoolean() || reading.isWhole()));

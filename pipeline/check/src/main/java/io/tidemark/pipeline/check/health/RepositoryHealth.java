@@ -17,6 +17,8 @@ import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
+import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
@@ -27,6 +29,7 @@ import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,6 +135,8 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                     repository + ": " + ParallelTimelines.summary(newest, inUse.parallel()) + "; "
                             + inUse.parallel().get(0),
                     ParallelTimelines.hint(newest, inUse.parallel()));
+        } else if (window != null && window.conflict() != null && window.until() == null) {
+            found.otherwise(Verdict.SKIPPED, Concern.NO_BACKUP);
         } else if (window == null || window.until() == null) {
             found.warn(
                     Concern.NO_BACKUP,
@@ -143,7 +148,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
             found.otherwise(Verdict.OK, Concern.BAD_BLOCKS);
             if (window.gaps() > 0) {
                 judgeGap(outlook, window);
-            } else {
+            } else if (window.conflict() == null) {
                 judgeWindow(window);
                 judgeWalAge(window);
             }
@@ -158,15 +163,18 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
 
     private void judgeGap(Outlook outlook, RecoveryWindow window) {
         WalSegmentName first = window.missing().get(0);
-        if (window.minimal().contains(first)) {
+        ReplayStops.Stop stop = window.stops().get(first);
+        if (stop != null && stop.cause() != GapCause.DAMAGED) {
             found.add(
                     Concern.WAL_MISSING,
                     weighed(Finding.failed(
                             Concern.WAL_MISSING.probe(),
                             FailureKind.INTEGRITY,
-                            repository + ": no restore gets beyond " + at(window.until()) + ", because WAL " + first
-                                    + " was written with wal_level = minimal",
-                            "take a new backup now (`tidemark backup`): moments after it can be restored again")));
+                            repository + ": no restore gets beyond " + at(window.until()) + ", because WAL " + first + " " + stop.cause().words(),
+                            window.conflict() != null
+                                    ? StoredHistory.NEW_NUMBER
+                                    : "take a new backup now (`tidemark backup`): moments after it can be restored again"
+                                            + stop.remedy().map(". The store has said: "::concat).orElse(""))));
             return;
         }
         Optional<Inventory> system = outlook.production().among(outlook.systems());

@@ -9,20 +9,19 @@ import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.damage.NeededWal;
+import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
-import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.repository.catalog.holdings.KeptBranch;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,17 +42,14 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
             judgeRivals(system);
         }
         repository.window().stream()
-                .flatMap(window -> window.damagedRecords().stream())
-                .filter(segment -> !outlook.missing().contains(segment))
+                .flatMap(window -> window.stops().entrySet().stream())
+                .filter(stop -> !outlook.missing().contains(stop.getKey()))
                 .findFirst()
-                .ifPresent(segment -> found.warn(
+                .ifPresent(stop -> found.warn(
                         Concern.OLD_WAL_MISSING,
-                        repository + ": WAL " + segment
-                                + (repository.window().orElseThrow().minimal().contains(segment)
-                                        ? " was written with wal_level = minimal"
-                                        : " has a damaged record")
+                        repository + ": WAL " + stop.getKey() + " " + stop.getValue().cause().words()
                                 + ": no restore from an earlier backup gets past it",
-                        "`tidemark timeline` shows which time is lost"));
+                        stop.getValue().remedy().orElse("`tidemark timeline` shows which time is lost")));
         if (outlook.systems().stream().allMatch(system -> system.rivals() == 0)) {
             found.ok(Concern.CONFLICTING_WAL, repository + ": no WAL was written twice");
         }
@@ -130,18 +126,37 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
     }
 
     private void judgeRivals(Inventory system) {
+        Conflict open = repository
+                .window()
+                .filter(window -> window.system().equals(system.system()))
+                .map(RecoveryWindow::conflict)
+                .orElse(null);
+        if (open != null) {
+            String text = system.rivalWal().stream()
+                    .filter(rivals -> rivals.timeline().equals(open.timeline()))
+                    .map(rivals -> text(rivals, system.segmentSize()))
+                    .findFirst()
+                    .orElse("timeline " + open.timeline().number() + " was written twice, from " + open.refused().file() + " on");
+            found.fail(
+                    Concern.CONFLICTING_WAL,
+                    FailureKind.INTEGRITY,
+                    repository + ": " + text,
+                    open.isDecided() ? open.remedy() : BRANCHES + ". Then " + open.remedy());
+            return;
+        }
         for (RivalWal rivals : system.rivalWal()) {
             String text = repository + ": " + text(rivals, system.segmentSize());
             List<Header> backups = system.completeBackups();
-            if (isOnTheWay(system, rivals)) {
-                found.fail(Concern.CONFLICTING_WAL, FailureKind.INTEGRITY, text, BRANCHES);
+            KeptBranch kept = system.marks().branches().get(rivals.timeline());
+            if (kept != null) {
+                found.ok(Concern.CONFLICTING_WAL, text + "; branch " + kept.branch() + " was kept");
             } else if (!backups.isEmpty() && backups.stream().noneMatch(backup -> beginsBefore(backup, rivals))) {
                 found.ok(Concern.CONFLICTING_WAL, text + "; every backup is later");
             } else {
                 found.warn(Concern.CONFLICTING_WAL, text, BRANCHES);
             }
         }
-        if (system.rivals() > 0 && system.rivalWal().isEmpty()) {
+        if (system.rivals() > 0 && system.rivalWal().isEmpty() && system.marks().branches().isEmpty()) {
             found.warn(
                     Concern.CONFLICTING_WAL,
                     repository + ": " + system.rivals() + " files under " + system.system()
@@ -156,24 +171,7 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                 && Objects.requireNonNull(rivals.refused().last()).end(size).isAfter(backup.redo());
     }
 
-    /**
-     * Returns whether a restore to the latest moment would have to choose. The WAL must be on the newest timeline. In addition,
-     * it must begin after the start of the newest backup, or have been archived after all accepted WAL: in that case the server
-     * that writes now may be the refused one.
-     */
-    private static boolean isOnTheWay(Inventory system, RivalWal rivals) {
-        Optional<TimelineId> newest =
-                system.timelines().stream().map(RootInfo.Timeline::timeline).max(Comparator.naturalOrder());
-        Optional<Header> backup = system.completeBackups().stream()
-                .max(Comparator.comparing(Header::timeline)
-                        .thenComparing(header -> header.start().lsn()));
-        if (newest.isEmpty() || !newest.get().equals(rivals.timeline()) || backup.isEmpty()) {
-            return false;
-        }
-        Instant refused = rivals.refused().lastArchived();
-        Instant stored = rivals.stored().lastArchived();
-        return beginsBefore(backup.get(), rivals) || refused == null || stored == null || refused.isAfter(stored);
-    }
+
 
     private static String text(RivalWal rivals, @Nullable WalSegmentSize size) {
         return "timeline " + rivals.timeline().number() + " was written twice, from segment " + rivals.from()

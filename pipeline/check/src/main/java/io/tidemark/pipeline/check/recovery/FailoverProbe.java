@@ -18,6 +18,7 @@ import io.tidemark.pipeline.repository.catalog.log.Commits;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -49,7 +50,8 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
         if (size == null || system.histories().isEmpty()) {
             return;
         }
-        ArchivedLog log = system.through(repository.objects()).log(size);
+        WalView wal = new WalView(system.through(repository.objects()));
+        ArchivedLog log = wal.log(size);
         for (TimelineId timeline : system.histories()
                 .tailSet(TimelineId.of(Math.max(1, system.histories().last().number() - 10)))) {
             StoredHistory stored = awaitOptional(StoredHistory.read(repository.objects(), system.system(), timeline)
@@ -61,8 +63,8 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
             if (parent == null || begun == null || begun.plus(WARNS_FOR).isBefore(clock.instant())) {
                 continue;
             }
-            List<LogSpan> after =
-                    LogSpan.between(spans(log, system, parent.timeline()), parent.end(), LogSpan.END, size);
+            List<LogSpan> own = wal.spans(size).stream().filter(span -> span.timeline().equals(parent.timeline())).toList();
+            List<LogSpan> after = LogSpan.between(own, parent.end(), LogSpan.END, size);
             long commits = after.isEmpty() || !isWithoutTarget(repository, system, timeline)
                     ? 0
                     : Commits.count(log, after, parent.end());
@@ -84,14 +86,7 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
         }
     }
 
-    /** Streamed WAL counts too. It may hold commits that a synchronous receiver has confirmed. */
-    private static List<LogSpan> spans(ArchivedLog log, Inventory system, TimelineId timeline) {
-        return system.streamed().isEmpty()
-                ? system.segments().extent(timeline).stream().toList()
-                : await(log.spans()).stream()
-                        .filter(span -> span.timeline().equals(timeline))
-                        .toList();
-    }
+
 
     private static boolean isWithoutTarget(Repository repository, Inventory system, TimelineId timeline) {
         return await(repository

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.keys.tde.replay.KeyChanges;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ public record TdeFormatProbe(CheckedRepository checked, Path dataDirectory) impl
         if (last == null || size == null) {
             return Optional.empty();
         }
-        StoredSegments stored = new StoredSegments(system.objects(), system.system());
+        StoredSegments stored = WalView.archived(system.objects(), system.system());
         List<WalSegmentName> newest = Stream.iterate(last, system.segments()::contains, one -> one.previous(size))
                 .limit(NEWEST_SEGMENTS)
                 .toList();

@@ -18,8 +18,10 @@ import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.SynchronousStandbys;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import java.util.List;
 import java.util.Optional;
 import reactor.core.publisher.Mono;
@@ -113,8 +115,7 @@ public record SynchronousProbe(
                         (weighing, repository) -> commit(
                                 weighing,
                                 connection,
-                                new StreamedSegments(repository.objects(), system),
-                                size,
+                                new WalEnds(repository.objects(), system, size),
                                 checked));
             }
         }
@@ -123,8 +124,7 @@ public record SynchronousProbe(
     private static void commit(
             ProbeReport report,
             PostgresConnection connection,
-            StreamedSegments streamed,
-            WalSegmentSize size,
+            WalEnds stored,
             CheckedRepository repository) {
         Lsn message = Lsn.parse(
                 String.valueOf(await(connection.query(COMMIT)).single().text("lsn")));
@@ -133,7 +133,8 @@ public record SynchronousProbe(
                 await(connection.query("SELECT pg_catalog.pg_walfile_name('" + message.plus(1) + "') AS file"))
                         .single()
                         .text("file")));
-        if (await(streamed.cover(segment, size)).end().isAfter(message) || await(streamed.isArchived(segment))) {
+        TimelinePath own = TimelinePath.of(TimelineHistory.none(segment.timeline()));
+        if (stored.reach(own, segment.start(stored.log().segmentSize())).isAfter(message)) {
             report.ok("a commit returned only after " + repository + " had it");
         } else {
             report.fail(

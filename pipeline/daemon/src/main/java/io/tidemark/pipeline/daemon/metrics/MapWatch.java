@@ -5,7 +5,8 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
+import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
@@ -96,7 +97,7 @@ final class MapWatch {
                     && map.damage().isEmpty()
                     && map.ownLanes()
                             .flatMap(lane -> lane.gaps().stream())
-                            .anyMatch(gap -> gap.cause() != RecoveryMap.Cause.MISSING
+                            .anyMatch(gap -> gap.cause() != GapCause.MISSING
                                     && !from.isAfter(gap.from())
                                     && !until.isBefore(gap.until()));
         }
@@ -191,7 +192,7 @@ final class MapWatch {
         return new Reading(
                 begun,
                 RecoveryMapReader.recent(clock, SEGMENTS).of(repository, info, local),
-                Outlook.of(repository.objects(), info.systems(), local, clock.instant(), any -> new BadRecordSearch())
+                Outlook.of(repository.objects(), info.systems(), local, clock.instant(), any -> new ReplayStops())
                         .withNoticeOf(repository));
     }
 

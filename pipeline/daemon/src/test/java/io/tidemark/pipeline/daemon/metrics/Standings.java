@@ -17,6 +17,7 @@ import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -106,8 +107,7 @@ final class Standings {
                 0,
                 null,
                 0,
-                List.of(),
-                List.of());
+                Collections.emptySortedMap(), null);
         return new Standing.Repository(
                 name,
                 requirement,

@@ -109,7 +109,7 @@ final class WatchedHost implements AutoCloseable {
                     List.of(),
                     List.of(),
                     Set.of(),
-                    ChangedFiles.NONE);
+                    ChangedFiles.NONE, null);
             repository.put(
                     ObjectNames.segment(Backups.SYSTEM, Wal.segment(1, segment++)),
                     new byte[1],

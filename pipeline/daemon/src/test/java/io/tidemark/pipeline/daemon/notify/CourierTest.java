@@ -114,8 +114,7 @@ final class CourierTest {
                 damaged,
                 null,
                 0,
-                List.of(),
-                List.of());
+                Collections.emptySortedMap(), null);
         Standing.Repository repository = new Standing.Repository(
                 "local",
                 Requirement.REQUIRED,

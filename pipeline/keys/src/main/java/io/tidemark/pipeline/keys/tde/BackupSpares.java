@@ -27,6 +27,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -106,7 +107,7 @@ public record BackupSpares(Repository repository, EventLog events) {
     private Mono<CatalogName.Capture> ofWal(Header backup) {
         SystemIdentifier system = backup.cluster().systemIdentifier();
         WalSegmentSize size = backup.cluster().segmentSize();
-        StoredSegments stored = new StoredSegments(repository.objects(), system);
+        StoredSegments stored = WalView.archived(repository.objects(), system);
         // The first segment of a standby's backup may not be archived yet.
         return Flux.just(backup.redo(), backup.redo().plus(-size.bytes()))
                 .transform(inTurn(

@@ -15,13 +15,14 @@ import io.tidemark.pipeline.repository.catalog.layout.TimelineMark;
 import io.tidemark.pipeline.repository.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.exceptions.Mark;
 
 /**
  * Records in the repositories that a timeline is abandoned, or takes that back. Nothing is deleted: restores then pass the timeline
@@ -73,7 +74,7 @@ public record Abandonment(MarkWriter writer) {
             if (number > 0) {
                 writer.put(
                         found.repository(),
-                        new TimelineMark(found.system().system(), timeline, number).objectName(),
+                        new TimelineMark(found.system().system(), timeline, TimelineMark.Subject.TIMELINE, number).objectName(),
                         "abandoned",
                         line.getBytes(StandardCharsets.UTF_8));
             }
@@ -112,7 +113,7 @@ public record Abandonment(MarkWriter writer) {
 
     /** Returns whether a backup leads to another timeline that is not abandoned. */
     private static boolean hasAnother(Found found, TimelineMarks marks, TimelineId timeline) {
-        return new RecoveryReader(found.system())
+        return new WalView(found.system())
                 .knownTimelines().stream()
                         .filter(other -> !other.timeline().equals(timeline)
                                 && !marks.abandoned().contains(other.timeline()))

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.runtime.Site;
@@ -151,6 +152,16 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
             TimelineId timeline,
             Abandonment.Decision decision,
             Consumer<String> done) {
+        inAll(repositories, opened -> new Abandonment(MarkWriter.of(site)).record(opened, system, timeline, decision, done));
+    }
+
+    /** Records in all repositories that open which branch of conflicting WAL is production. */
+    public void keep(List<RepositorySettings> repositories, BranchName branch, Consumer<BranchKeeping.Kept> done) {
+        inAll(repositories, opened -> new BranchKeeping(MarkWriter.of(site)).record(opened, branch, done));
+        ChangeMark.of(site, cluster).set(site.clock().instant());
+    }
+
+    private void inAll(List<RepositorySettings> repositories, Consumer<List<Repository>> work) {
         List<Repository> opened = new ArrayList<>();
         List<RuntimeException> failures = new ArrayList<>();
         try {
@@ -163,9 +174,9 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
                 }
             }
             if (!opened.isEmpty()) {
-                new Abandonment(MarkWriter.of(site)).record(opened, system, timeline, decision, done);
-            }
-        } finally {
+                work.accept(opened);
+ }
+ } finally {
             opened.forEach(Repository::close);
         }
         if (!failures.isEmpty()) {

@@ -19,7 +19,7 @@ import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ record KnownTimelines(
         SystemTimeline latest = null;
         Map<SystemIdentifier, SystemModels> models = new HashMap<>();
         for (Inventory system : info.systems()) {
-            RecoveryReader reader = new RecoveryReader(system);
+            WalView reader = new WalView(system);
             // Only the models change the reader, or read a part of the inventory that is not read yet.
             Mono<SystemModels> modelled = sequential(
                             () -> models(system, reader).orElse(null))
@@ -82,14 +82,15 @@ record KnownTimelines(
         return new KnownTimelines(production, all, latest, lines, models);
     }
 
-    private static Optional<SystemModels> models(Inventory system, RecoveryReader reader) {
+    private static Optional<SystemModels> models(Inventory system, WalView reader) {
         List<Header> complete = system.completeBackups();
         return complete.stream()
                 .findFirst()
                 .map(any -> any.cluster().segmentSize())
                 .map(size -> {
                     RecoveryModel stored = reader.model(size, complete);
-                    return new SystemModels(stored, stored.without(reader.allDamage(size)));
+                    reader.examine(stored.timelines(), any -> true);
+ return new SystemModels(stored, reader.sound(stored));
                 });
     }
 }

@@ -14,7 +14,7 @@ import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.time.temporal.ChronoUnit;
@@ -91,7 +91,7 @@ public record RepositoryLoss(Kind kind, String what) {
                 .filter(range -> !range.isRemoved())
                 .map(range -> new LogSpan(range.first(), range.last()))
                 .toList();
-        return new RecoveryReader(system)
+        return new WalView(system)
                 .model(size, backups)
                 .without(system.damage())
                 .without(new KnownDamage(List.of(), Map.of(), expiring));

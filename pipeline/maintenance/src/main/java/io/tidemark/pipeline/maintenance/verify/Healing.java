@@ -23,9 +23,9 @@ import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
@@ -136,7 +136,7 @@ final class Healing {
                 : object.walSegment();
         return segment == null
                 ? object.objectName()
-                : await(new StoredSegments(source.objects(), system).find(segment))
+                : await(WalView.archived(source.objects(), system).find(segment))
                         .name()
                         .original()
                         .objectName();

@@ -2,8 +2,10 @@ package io.tidemark.pipeline.maintenance.verify;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.damage.Damage;
 import io.tidemark.pipeline.repository.catalog.damage.DamageRecords;
@@ -16,13 +18,16 @@ import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.ProofName;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
-import io.tidemark.pipeline.search.gaps.GapReport;
-import io.tidemark.pipeline.search.gaps.WalGap;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,10 +78,18 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
      */
     List<Damage> wal(NeededWal needed, WalSegmentSize size, Set<String> verified) {
         List<LogSpan> expected = new ArrayList<>();
-        GapReport.ofAbsent(repository, system.system())
-                .ifPresent(report -> report.gaps().stream()
-                        .filter(gap -> gap.why() == WalGap.Why.LOST && gap.before() != null)
-                        .forEach(gap -> expected.add(new LogSpan(gap.first(), gap.last()))));
+        SegmentRuns names = system.segments().copy();
+ names.leaveOut(size);
+        Timelines listed = new Timelines(
+                system.readHistories((timeline, why) -> Unreadable.isAboutOneObject(why)), names, List.of(), size);
+        for (TimelineId timeline : listed.wal().timelines()) {
+            TimelinePath path = listed.path(timeline).orElseGet(() -> TimelinePath.of(TimelineHistory.none(timeline)));
+            system.keptBackups().stream()
+                    .filter(path::contains)
+                    .map(backup -> backup.stop().lsn())
+                    .min(Comparator.naturalOrder())
+                    .ifPresent(from -> expected.addAll(WalReach.allGaps(path, from, size, listed.wal())));
+        }
         needed.backups().stream()
                 .filter(backup -> backup.origin() != BackupOrigin.STOPPED)
                 .forEach(backup -> ownWal(backup, size).ifPresent(expected::add));

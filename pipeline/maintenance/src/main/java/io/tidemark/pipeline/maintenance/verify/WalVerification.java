@@ -192,7 +192,7 @@ final class WalVerification {
                     wal.name(blamed),
                     Damage.Kind.BROKEN_CHAIN,
                     "WAL " + next + " does not continue the segment before it, so a recovery ends there: " + end,
-                    wal.now()));
+                    wal.now()).withSegments(List.of(new LogSpan(next, next))));
         }
     }
 }

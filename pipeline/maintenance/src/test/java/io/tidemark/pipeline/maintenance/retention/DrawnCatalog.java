@@ -20,6 +20,7 @@ import io.tidemark.pipeline.repository.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.repository.catalog.needs.SystemTimeline;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import java.time.Instant;
@@ -216,9 +217,9 @@ final class DrawnCatalog {
                                         .filter(one -> one.harm != Harm.KNOWN)
                                         .map(Taken::header)
                                         .toList())
-                        .without(KnownDamage.NONE.blocking(damaged.stream()
+                        .without(new KnownDamage(List.of(), Map.of(), damaged.stream()
                                 .filter(one -> one.line.system.equals(system))
-                                .map(Segment::name)
+                                .map(one -> new LogSpan(one.name(), one.name()))
                                 .toList())));
     }
 }

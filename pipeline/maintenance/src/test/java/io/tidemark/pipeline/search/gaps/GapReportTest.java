@@ -9,6 +9,7 @@ import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
@@ -88,7 +89,7 @@ final class GapReportTest {
                         RepositoryFixture.segment(4),
                         RepositoryFixture.segment(5),
                         2,
-                        WalGap.Why.LOST,
+                        WalGap.Why.LOST, GapCause.MISSING,
                         FIRST.plusSeconds(3),
                         RepositoryFixture.LABEL,
                         null,

@@ -5,7 +5,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.time.TimeReader;
@@ -32,7 +32,7 @@ final class ClusterTarget {
                     null,
                     backup.isEmpty() ? null : new BackupLabel(backup),
                     null,
-                    branches.stream().map(BranchName::parse).toList(),
+                    branches.stream().map(name -> BranchName.parse("--branch", name)).toList(),
                     List.of());
         } catch (IllegalArgumentException wrong) {
             throw new UsageError("cannot use spec.bootstrap.recovery.recoveryTarget: " + wrong.getMessage(), wrong);

@@ -64,6 +64,7 @@ final class RecordSequence {
     /** Number of bytes of the current record that have not come yet. */
     private long remaining;
 
+    private @Nullable Lsn firstPrevious;
     private Lsn lastStart = Lsn.INVALID;
     private Lsn lastEnd = Lsn.INVALID;
     private @Nullable WalEnd end;
@@ -97,6 +98,13 @@ final class RecordSequence {
      */
     List<Lsn> badRecordsBeforeTheEnd() {
         return badRecords.subList(0, certainlyBad);
+    }
+
+    /** Returns how the records so far link to their neighbours. They must be those of one segment, and all sound. */
+    Seam seam(Lsn from, Lsn to) {
+        boolean isUnfinished = state == State.HEADER || state == State.BODY;
+        return new Seam(
+                from, to, firstPrevious, lastStart, isUnfinished ? recordStart : Lsn.INVALID, /* isBroken= */ false);
     }
 
     /** Whether the last record was a switch record. */
@@ -259,6 +267,9 @@ final class RecordSequence {
                 damaged(WalEnd.Kind.RECORD_HEADER, objection);
                 return;
             }
+        }
+        if (firstPrevious == null) {
+            firstPrevious = RecordHeader.read(header).previous();
         }
         state = State.BODY;
         interest = taker.begins(beganOn, recordStart, header);

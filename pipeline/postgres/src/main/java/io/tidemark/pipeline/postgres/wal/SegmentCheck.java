@@ -162,7 +162,8 @@ public final class SegmentCheck {
                 tdeRecords,
                 held.firstOfTde(),
                 parameterChanges,
-                newer ? unreadFrom() : null);
+                newer ? unreadFrom() : null,
+                newer || !records.badRecords().isEmpty() ? null : records.seam(start, start.plus(size.bytes())));
     }
 
     private Lsn segmentEnd(Lsn before) {

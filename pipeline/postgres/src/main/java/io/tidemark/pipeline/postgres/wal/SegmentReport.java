@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     in the next segment, its main data is incomplete.
  * @param unreadFrom position of a newer server's first record in an unknown format, from which on records were not checked;
  *     null if all records were read
+ * @param seam null if a record is damaged, or if the server is newer
  */
 public record SegmentReport(
         int postgresMajor,
@@ -31,7 +32,8 @@ public record SegmentReport(
         List<WalRecord> tdeRecords,
         @Nullable Lsn tdeFrom,
         List<WalRecord> parameterChanges,
-        @Nullable Lsn unreadFrom) {
+        @Nullable Lsn unreadFrom,
+ @Nullable Seam seam) {
     /** If a report has so many, there may be more. */
     public static final int MAX_TDE_RECORDS = 4096;
 

@@ -7,17 +7,21 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
+import io.tidemark.pipeline.repository.catalog.view.Branches;
 import io.tidemark.pipeline.restore.branch.WalBranches.Level;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.StoredContent;
 import io.tidemark.pipeline.restore.history.TargetChoice;
-import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -28,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -96,21 +101,42 @@ public final class BranchChoice {
         }
         Lsn redo = backup.redo().alignedDown(size.bytes());
         List<Lsn> named = named(until);
-        Lsn from = named.stream().min(Lsn::compareTo).filter(redo::isAfter).orElse(redo);
-        if (!named.isEmpty() || !twice.tailSet(from, true).isEmpty()) {
-            return follow(wal, until, from, twice);
+        NavigableSet<Lsn> before = new TreeSet<>(twice.headSet(redo));
+        Lsn first = Stream.concat(named.stream(), before.stream().filter(this::mayHideTheBackupsBranch))
+                .min(Lsn::compareTo)
+                .filter(redo::isAfter)
+                .orElse(redo);
+        if (timelines.reach(path, first).end(size).isBefore(redo)) {
+            requireBackupsBranch(asked(until));
+            return twice.tailSet(redo, true).isEmpty() ? WalBranch.only(wal, List.of()) : follow(wal, until, redo, twice);
         }
-        if (twice.isEmpty() || goal.target().kind() == RecoveryTarget.Kind.IMMEDIATE) {
-            return WalBranch.only(wal, List.of());
-        }
-        return isNewest(twice.last(), wal)
-                ? follow(wal, until, beginningOf(twice), twice)
-                : WalBranch.only(wal, List.of(leftBehind(twice)));
+        return named.isEmpty() && twice.tailSet(first, true).isEmpty() ? WalBranch.only(wal, List.of()) : follow(wal, until, first, twice);
     }
 
-    private String leftBehind(NavigableSet<Lsn> twice) {
-        return "WAL before the backup was written twice, from " + twice.first()
-                + " on: this plan follows the backup's branch, which was archived last";
+    /** On an earlier timeline, a promotion has chosen the branch. A user who restores one backup without more WAL has chosen it too. */
+    private boolean mayHideTheBackupsBranch(Lsn conflict) {
+        return path.segmentAt(conflict, size).timeline().equals(path.timeline())
+                && (goal.backup() == null || goal.target().kind() != RecoveryTarget.Kind.IMMEDIATE);
+    }
+
+    /** The WAL between the conflict and the backup is gone, so only the backup's own branch can be restored from it. */
+    private void requireBackupsBranch(List<BranchName> asked) {
+        Conflict open = system.conflictOn(path.timeline())
+                .filter(conflict -> Branches.isOpen(conflict, timelines))
+                .orElse(null);
+        if (asked.stream().anyMatch(name -> !isStored(name))) {
+            throw new BackupElsewhere("backup " + backup.label() + " was made on another branch of WAL");
+        }
+        if (open != null && asked.isEmpty()) {
+            throw new BranchUndecided(new RefusedForSafety(
+                    "WAL before backup " + backup.label() + " was written more than once, from " + open.refused().file()
+                            + " on, so the backup may be that of a clone, or of a server before it was set back",
+                    (open.stored() == null ? "" : "--branch " + open.stored() + " restores it. To decide for good, ") + open.remedy()));
+        }
+    }
+
+    private boolean isStored(BranchName name) {
+        return await(contents(WalSegmentName.parse(name.file())).any(content -> !content.isRival() && content.isNamed(name)));
     }
 
     /** Returns the beginnings of the segments on the path that have a rival. */
@@ -149,36 +175,9 @@ public final class BranchChoice {
                 .toList();
     }
 
-    /** Returns the beginning of the row of segments that ends with the last one. */
-    private Lsn beginningOf(NavigableSet<Lsn> twice) {
-        Lsn first = twice.last();
-        while (twice.contains(first.plus(-size.bytes()))) {
-            first = first.plus(-size.bytes());
-        }
-        return first;
-    }
 
-    /**
-     * Returns whether a rival from before the backup was archived after all WAL that the plan would replay. Then the server
-     * that writes now may be the one whose WAL was refused.
-     */
-    private boolean isNewest(Lsn rivals, WalReach wal) {
-        WalSegmentName through = wal.through();
-        WalSegmentName file = path.segmentAt(rivals, size);
-        if (through != null && !through.timeline().equals(file.timeline())) {
-            return false;
-        }
-        Mono<List<StoredContent>> last =
-                through == null ? Mono.just(List.of()) : contents(through).collectList();
-        return await(Mono.zip(contents(file).filter(StoredContent::isRival).collectList(), last, (others, stored) -> {
-            var newest = stored.stream()
-                    .flatMap(one -> Optional.ofNullable(one.written()).stream())
-                    .max(Comparator.naturalOrder())
-                    .orElse(backup.stop().time());
-            return others.stream()
-                    .anyMatch(one -> one.written() == null || one.written().isAfter(newest));
-        }));
-    }
+
+
 
     private WalBranch follow(WalReach wal, Lsn until, Lsn from, NavigableSet<Lsn> twice) {
         WalBranches tree = new WalBranches();
@@ -237,7 +236,7 @@ public final class BranchChoice {
         CatalogName name = new CatalogName.Segment(system.system(), segment);
         boolean isUnfinished = !system.unarchived().has(segment)
                 && (system.wal().unfinishedEnd(segment).isPresent()
-                        || system.inventory().streamed().endIn(segment, size).isAfter(segment.start(size)));
+                        || system.isStreamed(segment, segment.start(size).plus(1), size));
         return catalog.contents(
                         segment.toString(),
                         name,

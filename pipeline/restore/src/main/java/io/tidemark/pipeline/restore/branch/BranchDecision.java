@@ -6,6 +6,8 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
@@ -14,7 +16,6 @@ import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
 import io.tidemark.pipeline.restore.branch.WalBranches.Branch;
 import io.tidemark.pipeline.restore.branch.WalBranches.Level;
 import io.tidemark.pipeline.restore.branch.WalBranches.Piece;
-import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.sinks.ObjectName;
 import java.util.Comparator;
@@ -90,6 +91,7 @@ final class BranchDecision {
             throw new BranchUndecided(new BranchText(reading, size).refusal(fitting, unreadable()));
         }
         Branch branch = fitting.get(0);
+        requireNoneBeginsAnew(branch);
         Level end = tree.levels().get(tree.levels().size() - 1);
         if (isReadFromOlderTimeline(end) && !branch.last().level().equals(end)) {
             throw missingOrigin();
@@ -105,6 +107,30 @@ final class BranchDecision {
      */
     private boolean isReadFromOlderTimeline(Level level) {
         return !path.segmentAt(level.start(), size).equals(level.file());
+    }
+
+    /** A content that continues nothing is on no branch. Its server may be production all the same, and has commits that no recovery reaches. */
+    private void requireNoneBeginsAnew(Branch branch) {
+        for (Piece loose : tree.loose()) {
+            Level level = loose.level();
+            boolean isLeftBehind = end(branch).equals(path.timeline()) && !end(branch).equals(level.file().timeline());
+            if (asked.isEmpty() && isDisputed(level) && !isLeftBehind && !endsBefore(branch, level)) {
+                throw new IntegrityFailed(
+                        "missing on the way to the target: the WAL before " + loose.content().name() + ", which "
+                                + GapCause.BREAK.words() + ". No backup leads to its commits",
+                        "if its server is production, promote it and take a backup (docs/recover/branches.md). The WAL from before: --branch "
+                                + name(branch));
+            }
+        }
+    }
+
+    /** Recovery to a time ends at the first later transaction. */
+    private boolean endsBefore(Branch branch, Level level) {
+        return target instanceof RecoveryTarget.Time time
+                && branch.pieces().stream()
+                        .filter(piece -> piece.level().start().isBefore(level.start()))
+                        .map(piece -> reading.look(piece.content()).lastTransaction())
+                        .anyMatch(last -> last != null && last.isAfter(time.time()));
     }
 
     private IntegrityFailed missingOrigin() {
@@ -127,11 +153,8 @@ final class BranchDecision {
      * these in the common part is enough.
      */
     private boolean endsBeforeTheyPart(List<Branch> branches) {
-        return target instanceof RecoveryTarget.Time time
-                && branches.get(0).pieces().stream()
-                        .limit(BranchText.fork(branches))
-                        .map(piece -> reading.look(piece.content()).lastTransaction())
-                        .anyMatch(last -> last != null && last.isAfter(time.time()));
+        Branch any = branches.get(0);
+        return endsBefore(any, any.pieces().get(BranchText.fork(branches)).level());
     }
 
     private static TimelineId end(Branch branch) {

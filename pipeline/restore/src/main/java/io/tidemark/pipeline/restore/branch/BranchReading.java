@@ -17,12 +17,13 @@ import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
-import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.pipeline.restore.branch.WalBranches.Level;
 import io.tidemark.pipeline.restore.history.StoredContent;
@@ -185,7 +186,7 @@ final class BranchReading {
 
     private Flux<ByteBuf> bytes(StoredContent content) {
         return ObjectNames.parse(content.object())
-                        .filter(name -> name.mayBePartial() || StreamedSegments.pieceOf(name) != null)
+                        .filter(name -> name.mayBePartial() || name.original() instanceof StreamPiece)
                         .isEmpty()
                 ? source.objects().file(content.object(), size.bytes(), facts -> {})
                 : segments().content(WalSegmentName.parse(content.file()), size);
@@ -200,7 +201,7 @@ final class BranchReading {
     }
 
     private StoredSegments segments() {
-        return new StoredSegments(source.objects(), backup.cluster().systemIdentifier())
+        return WalView.archived(source.objects(), backup.cluster().systemIdentifier())
                 .withUnfinished(size, path.history());
     }
 }

@@ -43,7 +43,7 @@ final class BranchText {
                 lines,
                 "choose the branch whose rows you want, as a whole: --branch with one of these names; each can be restored"
                         + " into a directory of its own and compared. Earlier WAL is the same in all of them: --lsn with a position before "
-                        + fork.level().start());
+                        + fork.level().start() + ". To decide for good: `tidemark timeline --keep-branch NAME`");
     }
 
     /** Returns one line for each content with which a branch begins to differ. */

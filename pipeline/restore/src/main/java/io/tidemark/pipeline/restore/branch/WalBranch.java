@@ -5,7 +5,7 @@ import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
-import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;

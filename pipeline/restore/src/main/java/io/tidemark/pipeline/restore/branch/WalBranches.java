@@ -4,7 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.history.StoredContent;
-import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

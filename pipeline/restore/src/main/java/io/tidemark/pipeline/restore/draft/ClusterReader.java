@@ -86,7 +86,7 @@ final class ClusterReader {
 
         /** Returns whether streamed pieces hold all of a segment. */
         boolean isStreamed(WalSegmentName segment) {
-            return system.inventory().streamed().endIn(segment, segmentSize()).equals(segment.end(segmentSize()));
+            return system.isStreamed(segment, segment.end(segmentSize()), segmentSize());
         }
 
         StoredCluster withHistories(Map<TimelineId, StoredHistory> others) {
@@ -99,8 +99,7 @@ final class ClusterReader {
     }
 
     /** Fails if the repository has no backup that can be used. */
-    StoredCluster read(List<Restorable> systems) {
-        Restorable system = systemOf(systems);
+    StoredCluster read(Restorable system) {
         StoredCluster cluster = await(Mono.zip(
                 headers(system).collectList(),
                 histories(system),
@@ -121,7 +120,7 @@ final class ClusterReader {
     }
 
     /** At most one system fits: if there are several, {@link SystemChoice} has put its choice into the goal. */
-    private Restorable systemOf(List<Restorable> systems) {
+    static Restorable systemOf(RestoreSource source, RecoveryGoal goal, List<Restorable> systems) {
         SystemIdentifier asked = goal.system();
         BackupLabel label = goal.backup();
         return systems.stream()

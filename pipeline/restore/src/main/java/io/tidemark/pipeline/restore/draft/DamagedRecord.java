@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.damage.MinimalWal;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -29,7 +30,7 @@ public final class DamagedRecord {
     private final Draft draft;
     private final Lsn damage;
     private final Lsn segment;
-    private boolean isMinimal;
+    private String fault = "is damaged";
 
     /** @param damage where the record begins. It lies before the end of what recovery replays */
     public DamagedRecord(Draft draft, Lsn damage) {
@@ -58,7 +59,11 @@ public final class DamagedRecord {
         List<LastTransaction.End> ends = new ArrayList<>();
         awaitDone(log.records(file(), record -> {
             Lsn lsn = record.start().lsn();
-            isMinimal |= lsn.equals(damage) && MinimalWal.beginsWith(record);
+            if (lsn.equals(damage) && MinimalWal.beginsWith(record)) {
+                fault = "sets wal_level = minimal";
+            } else if (damage.equals(segment) && !record.previous().isValid()) {
+                fault = GapCause.BREAK.words();
+            }
             if (record.resourceManager().equals(RmgrId.XACT) && lsn.isBefore(damage)) {
                 RecordTime.of(record).ifPresent(time -> ends.add(new LastTransaction.End(lsn, time)));
             }
@@ -99,7 +104,7 @@ public final class DamagedRecord {
                         + ": --lsn " + last.lsn();
         return new IntegrityFailed(
                 "the record at " + damage + " in WAL " + file() + " on the way to the target "
-                        + (isMinimal ? "sets wal_level = minimal" : "is damaged") + ": recovery would end there",
+                        + fault + ": recovery would end there",
                 damage.isBefore(backup.stop().lsn())
                         ? "backup " + backup.label() + " needs it itself: choose another one with --backup"
                         : nearest);

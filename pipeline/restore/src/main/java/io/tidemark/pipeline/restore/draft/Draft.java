@@ -220,10 +220,7 @@ public record Draft(
         Lsn last = wal.lastPosition(segmentSize());
         return path().legs().stream()
                 .map(leg -> WalSegmentName.of(leg.timeline(), last, segmentSize()))
-                .anyMatch(segment -> !system.inventory()
-                        .streamed()
-                        .endIn(segment, segmentSize())
-                        .isBefore(last));
+                .anyMatch(segment -> system.isStreamed(segment, last, segmentSize()));
     }
 
     /** Returns {@link #archivedThrough}, without a last segment of which only the beginning is stored. */

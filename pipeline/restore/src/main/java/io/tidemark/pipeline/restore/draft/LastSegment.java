@@ -7,8 +7,8 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.Restorable;
@@ -55,7 +55,7 @@ public record LastSegment(
                     .switchIfEmpty(
                             held.inventory().normalSegments().contains(through)
                                     ? Mono.just(ObjectNames.segment(held.system(), through))
-                                    : new StoredSegments(source.objects(), held.system())
+                                    : WalView.archived(source.objects(), held.system())
                                             .withUnfinished(size, path.history())
                                             .find(through)
                                             .map(form -> form.name().objectName()))

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -42,7 +43,7 @@ final class LeftOutCommits {
     private final RecoveryGoal goal;
 
     LeftOutCommits(RestoreSource source, Restorable system, Timelines timelines, RecoveryGoal goal) {
-        this.segments = new StoredSegments(source.objects(), system.system());
+        this.segments = WalView.archived(source.objects(), system.system());
         this.system = system;
         this.timelines = timelines;
         this.goal = goal;

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.keys.tde.replay.KeyChanges;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.StandbySettings;
+import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.SegmentCheck;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalEnd;
@@ -35,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -239,6 +241,8 @@ public final class ReplayedSettings {
         return Buffers.drained(check.apply(stored.content(segment, size)))
                 .then(check.report())
                 .doOnNext(report -> {
+                    // No metadata has told the plan of a break before such a segment.
+                    Optional.ofNullable(report.seam()).filter(Seam::beginsAnew).map(Seam::start).ifPresent(this::endsAt);
                     if (form.isUnfinished()) {
                         // The metadata of an unfinished segment says nothing about its records.
                         tde.compareAndSet(/* expectedValue= */ false, report.tdeFrom() != null);

@@ -10,6 +10,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
@@ -42,6 +43,7 @@ import io.tidemark.pipeline.restore.unarchived.OldKeys;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +69,8 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class RestorePlanner {
     private final RestoreSource source;
-    private final RecoveryGoal goal;
+    private final Restorable system;
+ private final RecoveryGoal goal;
     private final Destination destination;
     private final PrincipalKeys principals;
     private final OldKeys oldKeys;
@@ -75,16 +78,16 @@ public final class RestorePlanner {
     private final ClusterReader reader;
     private final Scheduler files;
     private final List<String> notes = new ArrayList<>();
-    private final Function<SystemIdentifier, TimelineMarks> elsewhere;
-    private TimelineMarks marks = TimelineMarks.NONE;
+    private final TimelineMarks marks;
 
     /**
      * @param principals asked only for WAL that is stored under pg_tde's encryption, if the repository does not have its
      *     internal keys
-     * @param elsewhere returns what the other repositories say about abandoned timelines
+     * @param elsewhere returns what the other repositories say about abandoned timelines and branches
      */
     public RestorePlanner(
-            RestoreSource source,
+ RestoreSource source,
+ List<Restorable> systems,
             RestoreRequest request,
             PrincipalKeys principals,
             OldKeys oldKeys,
@@ -92,9 +95,11 @@ public final class RestorePlanner {
             Scheduler files) {
         this.files = files;
         this.oldKeys = oldKeys;
-        this.elsewhere = elsewhere;
+        
         this.source = source;
-        this.goal = request.goal();
+        this.system = ClusterReader.systemOf(source, request.goal(), systems);
+        this.marks = system.marks().and(elsewhere.apply(system.system()));
+        this.goal = system.follow(marks, request.goal());
         this.destination = request.destination();
         this.principals = principals;
         this.histories = new HistoryChoice(source, goal);
@@ -102,21 +107,16 @@ public final class RestorePlanner {
     }
 
     /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */
-    public Draft draft(List<Restorable> systems) {
-        StoredCluster stored = reader.read(systems);
-        SystemIdentifier system = stored.system().system();
-        marks = stored.system()
-                .marks()
-                .and(stored.histories().isEmpty() ? TimelineMarks.NONE : elsewhere.apply(system));
-        leaveOutOddSegments(stored);
+    public Draft draft() {
+ StoredCluster stored = reader.read(system);
+ leaveOutOddSegments(stored);
         Lsn first =
                 stored.backups().stream().map(Header::redo).min(Lsn::compareTo).orElseThrow();
-        EncryptedWalCheck asFound = new EncryptedWalCheck(source, system, principals);
+        EncryptedWalCheck asFound = new EncryptedWalCheck(source, system.system(), principals);
         asFound.look(stored.system().asFound(), first, stored.segmentSize());
         stored.countOtherForms(asFound);
         StoredCluster cluster = withExactStarts(withOldWal(stored));
-        cluster.system()
-                .addPartials(
+        system.addUnfinished(
                         cluster.timelines().withAbandoned(marks.abandoned()),
                         timeline -> timeline.equals(goal.timeline()) || goal.follow() == RecoveryGoal.Follow.CURRENT);
         return new DamageDetour(goal, draft(cluster, asFound))
@@ -140,13 +140,13 @@ public final class RestorePlanner {
         return places.isEmpty() ? Optional.empty() : TransactionPlace.only(places);
     }
 
-    /** Adds the segments and timelines that only the cluster has which the restore replaces, and then the streamed WAL. */
+    /** Adds the segments and timelines that only the cluster has which the restore replaces. */
     private StoredCluster withOldWal(StoredCluster cluster) {
         Header newest = cluster.backups().get(cluster.backups().size() - 1);
         UnarchivedWal found =
                 new WalSurvey(destination, source, cluster.system(), newest, cluster.histories(), oldKeys, files).run();
         cluster.system().add(found, cluster.segmentSize());
-        cluster.system().addStreamed(cluster.histories(), cluster.segmentSize());
+        
         Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
         all.putAll(found.timelines());
         return cluster.withHistories(all);
@@ -214,6 +214,12 @@ public final class RestorePlanner {
                     .withHistories(histories.contents(choice.path()));
         } catch (BackupElsewhere elsewhere) {
             return withoutBackup(cluster, choice.backup(), aimed, why, asFound, elsewhere);
+        }
+        Lsn end = Collections.min(List.of(until, branch.wal().end(timelines.size())));
+        Optional<WalSegmentName> anew = log(cluster, choice, branch).firstBreak(timelines, choice.backup().redo(), end);
+        if (anew.isPresent()) {
+            system.wal().addBreak(anew.get());
+            return chooseAndCheck(cluster, aimed, why, asFound);
         }
         Optional<Lsn> position = position(cluster, aimed.target(), choice, branch);
         return position.isPresent()
@@ -310,6 +316,10 @@ public final class RestorePlanner {
                 cluster.system().unreadPartial(choice.path().segmentAt(end, timelines.size()));
         List<String> unusable = new ArrayList<>(asFound.unusable());
         unreadNext.ifPresent(why -> unusable.add(0, SystemWords.of(why)));
+        WalSegmentName next = choice.path().segmentAt(end, timelines.size());
+        if (system.wal().breaks().contains(next)) {
+            unusable.add(0, "it is stored, but " + GapCause.BREAK.words());
+        }
         WalProof proof = new WalProof(
                 aimed, choice.backup(), wal, unusable, cluster.system().expiredWal());
         LastTransaction last = new LastTransaction(log(cluster, choice, branch), choice.backup(), end);

@@ -9,12 +9,12 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.production.SystemLife;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -211,9 +211,8 @@ public final class SystemChoice {
         if (size == null || !(target instanceof RecoveryTarget.Name named)) {
             return false;
         }
-        ArchivedLog log = system.log(size);
-        return await(log.forwards(
-                        await(log.spans()),
+        WalView wal = new WalView(system);
+        return await(wal.log(size).forwards(wal.spans(size),
                         facts -> facts.isCut(LogFacts.Part.RESTORE_POINTS)
                                 || facts.restorePoints().stream()
                                         .anyMatch(point -> point.name().equals(named.name())))

@@ -2,21 +2,25 @@ package io.tidemark.pipeline.restore.history;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.partial.PartialWal;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import io.tidemark.pipeline.repository.catalog.view.ReadableWal;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import java.util.ArrayList;
@@ -33,29 +37,27 @@ import java.util.stream.Stream;
 
 /**
  * What a restore can use of one system. It begins with the repository's {@link Inventory}, and the plan adds the segments that need a decision first:
- * those under pg_tde's encryption, conflicting WAL, streamed WAL, and the WAL that only the old cluster has. Only {@link #of} and {@link #addPartials} read. Not thread-safe.
+ * those under pg_tde's encryption, conflicting WAL, streamed WAL, and the WAL that only the old cluster has. Only {@link #of}, {@link #follow} and {@link #addUnfinished} read. Not thread-safe.
  */
 public final class Restorable {
     private final Inventory inventory;
     private final SegmentRuns wal;
-    private final List<CatalogName> asFound = new ArrayList<>();
+    private final List<CatalogName> asFound;
 
     /** Conflicting backup labels and partial segments are left out, because no restore depends on them. */
     private final NavigableMap<WalSegmentName, List<CatalogName>> rivalSegments = new TreeMap<>();
 
     private final Map<TimelineId, List<CatalogName>> rivalHistories = new HashMap<>();
-    private UnarchivedWal unarchived = new UnarchivedWal();
+    private List<Conflict> conflicts = List.of();
+ private UnarchivedWal unarchived = new UnarchivedWal();
     private Map<WalSegmentName, RuntimeException> unreadPartials = Map.of();
 
-    private Restorable(Inventory inventory, List<CatalogName> others) {
+    private Restorable(Inventory inventory, List<CatalogName> asFound) {
         this.inventory = inventory;
         this.wal = inventory.normalSegments().copy();
-        for (CatalogName name : others) {
-            if (!(name.original() instanceof CatalogName.Rival rival)) {
-                asFound.add(name);
-                continue;
-            }
-            WalFileName file = WalFileName.parse(rival.file()).orElse(null);
+        this.asFound = new ArrayList<>(asFound);
+        for (CatalogName.Rival name : inventory.rivalFiles()) {
+            WalFileName file = WalFileName.parse(name.file()).orElse(null);
             if (file instanceof WalFileName.Segment segment) {
                 rivalSegments
                         .computeIfAbsent(segment.name(), any -> new ArrayList<>())
@@ -159,22 +161,43 @@ public final class Restorable {
         }
     }
 
-    /**
-     * Adds the segments that only streamed pieces hold. This comes last, because any later segment turns an unfinished one into a gap.
-     *
-     * @param histories those of the repository, without those of the old cluster
-     */
-    public void addStreamed(Map<TimelineId, StoredHistory> histories, WalSegmentSize size) {
-        List<TimelineHistory> stored =
-                histories.values().stream().map(StoredHistory::history).toList();
-        List<TimelineHistory> all = new ArrayList<>(stored);
-        unarchived.timelines().values().forEach(own -> all.add(own.history()));
-        inventory.streamed().addTo(wal, size, inventory.normalSegments()::contains, stored, all);
+
+
+    /** Adds the segments that only streamed pieces or {@code .partial} files hold. This comes last; see {@link ReadableWal#addTo}. */
+    public void addUnfinished(Timelines timelines, Predicate<TimelineId> isNamed) {
+        List<TimelineHistory> stored = timelines.histories().stream()
+                .filter(history -> !unarchived.timelines().containsKey(history.timeline()))
+                .toList();
+        unreadPartials = ReadableWal.addTo(timelines, inventory, stored, isNamed);
     }
 
-    /** Adds the segments that {@code .partial} files stand for, after the streamed ones. See {@link PartialWal#addTo}. */
-    public void addPartials(Timelines timelines, Predicate<TimelineId> isNamed) {
-        unreadPartials = PartialWal.addTo(timelines, inventory, isNamed);
+    /** Whether streamed pieces hold a segment up to a position. */
+    public boolean isStreamed(WalSegmentName segment, Lsn until, WalSegmentSize size) {
+        return !inventory.streamed().endIn(segment, size).isBefore(until);
+    }
+
+    /**
+     * Leaves out the conflicting WAL that a person has decided against, and returns the goal with the refused branches that a person has kept.
+     * On a timeline for which the goal names a branch itself, no decision counts.
+     */
+    public RecoveryGoal follow(TimelineMarks decisions, RecoveryGoal goal) {
+        conflicts = inventory.conflicts(decisions);
+        List<BranchName> branches = new ArrayList<>(goal.branches());
+        for (TimelineId timeline : decisions.branches().keySet()) {
+            if (goal.branches().stream().noneMatch(named -> named.timeline().equals(timeline))) {
+                Optional<Conflict> left = conflictOn(timeline);
+                left.filter(Conflict::isDecided).map(Conflict::refused).ifPresent(branches::add);
+                Predicate<String> isSettled = file -> left.filter(one -> one.refused().file().compareTo(file) <= 0).isEmpty();
+                rivalSegments.keySet().removeIf(one -> one.timeline().equals(timeline) && isSettled.test(one.toString()));
+                rivalHistories.keySet().removeIf(one -> one.equals(timeline) && isSettled.test(one + ".history"));
+            }
+        }
+        return goal.withBranches(branches);
+    }
+
+    /** Returns the conflict on a timeline that {@link #follow} has found. A promotion may have decided it. */
+    public Optional<Conflict> conflictOn(TimelineId timeline) {
+        return conflicts.stream().filter(one -> one.timeline().equals(timeline)).findFirst();
     }
 
     /** Returns why the {@code .partial} file that stands for a segment cannot be used; empty if it can, or if there is none. */

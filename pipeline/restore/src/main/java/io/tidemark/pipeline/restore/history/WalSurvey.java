@@ -19,8 +19,7 @@ import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
-import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.stage.SegmentRecords;
 import io.tidemark.pipeline.repository.stage.WrittenEnd;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
@@ -279,22 +278,21 @@ public final class WalSurvey {
 
     /** Returns the segments of which the repository's streamed pieces have more than the file here, as after a standby has lagged. */
     private Set<WalSegmentName> streamedFurther(WalListing listing) throws IOException {
-        StreamedWal streamed = stored.inventory().streamed();
+        
         Set<WalSegmentName> further = new HashSet<>(listing.unreadable().keySet());
-        further.removeIf(segment -> streamed.endIn(segment, size).isBefore(segment.end(size)));
+        further.removeIf(segment -> !stored.isStreamed(segment, segment.end(size), size));
         Map<WalSegmentName, Path> files = new HashMap<>(listing.partials());
         files.putAll(listing.segments());
         for (Map.Entry<WalSegmentName, Path> file : files.entrySet()) {
             WalSegmentName segment = file.getKey();
-            Lsn end = streamed.endIn(segment, size);
-            if (end.isAfter(segment.start(size)) && !isStored(segment) && !isLeftInside(segment)) {
+            if (stored.isStreamed(segment, segment.start(size).plus(1), size) && !isStored(segment) && !isLeftInside(segment)) {
                 WalEnd own = found.reader()
                         .read(
                                 segment,
                                 List.of(file.getValue()),
                                 TimelineHistory.assumed(segment.timeline()),
                                 record -> {});
-                if (own.kind() != WalEnd.Kind.INPUT && WrittenEnd.of(own).isBefore(end)) {
+                if (own.kind() != WalEnd.Kind.INPUT && stored.isStreamed(segment, WrittenEnd.of(own).plus(1), size)) {
                     further.add(segment);
                 }
             }
@@ -355,7 +353,7 @@ public final class WalSurvey {
                             TimelineHistory.assumed(one.segment().timeline()),
                             WalReader.MAIN_DATA_BYTES)
                     .read(
-                            new StoredSegments(repository.objects(), stored.system()).content(one.segment(), size),
+                            WalView.archived(repository.objects(), stored.system()).content(one.segment(), size),
                             record -> matches.add(Fingerprint.of(record).equals(one.last()))));
         } catch (StoreException | TidemarkException | CryptoException unreadable) {
             // Other checks report a segment that the repository cannot deliver.

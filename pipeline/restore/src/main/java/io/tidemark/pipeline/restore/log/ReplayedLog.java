@@ -12,11 +12,14 @@ import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.log.LogInspector;
+import io.tidemark.pipeline.repository.catalog.damage.Breaks;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.stage.SegmentRecords;
 import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.history.Restorable;
@@ -52,8 +55,7 @@ public final class ReplayedLog {
 
     public ReplayedLog(
             RestoreSource source, Restorable held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
-        this.stored = new StoredSegments(
-                        source.objects(), held.system(), segment -> branch.objectOf(held.system(), segment))
+        this.stored = WalView.archived(source.objects(), held.system()).choosing(segment -> branch.objectOf(held.system(), segment))
                 .withUnfinished(size, path.history());
         this.unarchived = held.unarchived();
         this.size = size;
@@ -90,6 +92,15 @@ public final class ReplayedLog {
                                         .map(found -> new Found(found.segment(), found.facts())),
                         1))
                 .filter(found -> question.mayBeIn(found.facts()));
+    }
+
+    /** Returns the first segment between two positions that does not continue the one before it, unless the timelines know that already. */
+    public Optional<WalSegmentName> firstBreak(Timelines timelines, Lsn from, Lsn end) {
+        List<LogSpan> way = spans(from, end, LogSpan.Order.OLDEST_FIRST).stream()
+                .filter(span -> !unarchived.has(span.first()))
+                .toList();
+        return Breaks.first(archived.ofListed(one -> timelines.wal().unfinishedEnd(one).isEmpty()), timelines, way)
+                .filter(segment -> !timelines.wal().breaks().contains(segment));
     }
 
     /** Returns what the WAL between two positions does to the names of objects. */

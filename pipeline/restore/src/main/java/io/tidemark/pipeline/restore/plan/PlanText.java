@@ -7,7 +7,7 @@ import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;

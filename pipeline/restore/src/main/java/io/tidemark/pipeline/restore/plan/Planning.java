@@ -180,13 +180,11 @@ public record Planning(
                     0, Math.min(failures.size(), order.indexOf(one.source().name()) - drafts.size()));
             attempt(
                             () -> new RestorePlanner(
-                                            one.source(),
-                                            request,
-                                            keysOf(request).origins(),
+                                            one.source(), one.systems(), request, keysOf(request).origins(),
                                             oldKeys,
                                             system -> marks(listed, system),
                                             files)
-                                    .draft(one.systems()),
+                                    .draft(),
                             failures.subList(0, place))
                     .ifPresent(drafts::add);
         }

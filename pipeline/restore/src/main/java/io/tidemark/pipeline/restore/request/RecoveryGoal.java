@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.request;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,10 @@ public record RecoveryGoal(
     public RecoveryGoal withTarget(RecoveryTarget other) {
         return new RecoveryGoal(
                 other, inclusion, timeline, follow, atLeast, backup, system, branches, databases, incomplete);
+    }
+
+    public RecoveryGoal withBranches(List<BranchName> others) {
+        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, backup, system, others, databases, incomplete);
     }
 
     public RecoveryGoal withInclusion(Inclusion other) {

@@ -82,9 +82,7 @@ public record OldHost(RestorePlan plan) {
     public void requireStillSilent() {
         Inventory before = plan.draft().system().inventory();
         Inventory now = new Inventory(plan.source().objects(), before.system());
-        if (!Objects.equals(now.lastSegment(), before.lastSegment())
-                || !now.histories().equals(before.histories())
-                || !now.streamed().end().equals(before.streamed().end())) {
+        if (!now.endsAs(before)) {
             throw new RefusedForSafety(
                     "WAL has arrived in the repository during the restore, so the old host or another node still runs."
                             + " The server in " + plan.directory() + " was not started",

@@ -12,7 +12,7 @@ import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
@@ -48,14 +48,14 @@ final class ExpiredHoldingsTest {
     void expiredBackup_isLeftOut_untilItsExpiryIsUndone() {
         repository.wal(1, 3, 7);
         mark(1);
-        assertThat(new RecoveryReader(new Inventory(repository.objects(), Backups.SYSTEM))
+        assertThat(new WalView(new Inventory(repository.objects(), Backups.SYSTEM))
                         .window()
                         .lastBackup())
                 .isEqualTo(FIRST);
         assertThat(lines(plan(request()))).contains("backup " + NEW + " has expired", "expire --undo");
 
         decide(1, Verdict.UNDO);
-        assertThat(new RecoveryReader(new Inventory(repository.objects(), Backups.SYSTEM))
+        assertThat(new WalView(new Inventory(repository.objects(), Backups.SYSTEM))
                         .window()
                         .lastBackup())
                 .isEqualTo(SECOND);
@@ -76,7 +76,7 @@ final class ExpiredHoldingsTest {
         mark(1);
         decide(1, Verdict.REMOVE);
 
-        assertThat(new RecoveryReader(new Inventory(repository.objects(), Backups.SYSTEM))
+        assertThat(new WalView(new Inventory(repository.objects(), Backups.SYSTEM))
                         .window()
                         .lastBackup())
                 .isEqualTo(FIRST);

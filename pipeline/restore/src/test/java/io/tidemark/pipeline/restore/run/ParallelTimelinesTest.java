@@ -139,7 +139,7 @@ final class ParallelTimelinesTest {
                 List.of(),
                 List.of(),
                 Set.of(),
-                ChangedFiles.UNKNOWN);
+                ChangedFiles.UNKNOWN, null);
         repository.put(
                 ObjectNames.segment(Backups.SYSTEM, Wal.segment(timeline, segment)),
                 wal.bytes(),
@@ -152,7 +152,7 @@ final class ParallelTimelinesTest {
     }
 
     private static ObjectName name(int timeline, int number) {
-        return new TimelineMark(Backups.SYSTEM, Wal.timeline(timeline), number).objectName();
+        return new TimelineMark(Backups.SYSTEM, Wal.timeline(timeline), TimelineMark.Subject.TIMELINE, number).objectName();
     }
 
     private RestoreRequest latest() {

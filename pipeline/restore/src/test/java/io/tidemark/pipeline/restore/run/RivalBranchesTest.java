@@ -16,7 +16,7 @@ import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -89,7 +89,7 @@ final class RivalBranchesTest {
     private RestoreRequest latest(String... branches) {
         return Requests.withBranches(
                 RestoreRequest.latest(target),
-                List.of(branches).stream().map(BranchName::parse).toList());
+                List.of(branches).stream().map(name -> BranchName.parse("--branch", name)).toList());
     }
 
     private RestorePlan plan(RestoreRequest request) {

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.runtime.server.LiveServer;
 import io.tidemark.pipeline.runtime.server.ServerAnswer;
 import io.tidemark.pipeline.runtime.server.ServerAnswer.Position;
@@ -142,8 +143,7 @@ public final class ArchiveWait {
         Lsn wanted = end.isBefore(position.end().lsn()) ? end : position.end().lsn();
         // A standby may be on a later timeline than its control file says.
         Flux<WalSegmentName> names = position.isStandby()
-                ? log.spansFrom(segment)
-                        .flatMapIterable(spans -> spans)
+                ? Flux.fromIterable(new WalEnds(log).spansFrom(segment))
                         .map(span -> segment.withTimeline(span.timeline()))
                 : Flux.just(segment);
         return await(names.transform(inTurn(log::endOf, 1)).any(stored -> !stored.isBefore(wanted)));

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.search.before;
 
-import static io.tidemark.pipeline.base.control.Await.await;
-
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
@@ -10,6 +8,7 @@ import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import io.tidemark.pipeline.search.find.TimeWindow;
 import io.tidemark.pipeline.search.names.RemovedObject;
@@ -68,7 +67,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                 .map(commit -> removed(commit, statement.how(), kind))
                 .toList();
         return new Candidates(
-                statement, listed, found.count(), doubts, await(log.spans()).size() == 1 ? null : path.timeline());
+                statement, listed, found.count(), doubts, new WalEnds(log).spans(null).size() == 1 ? null : path.timeline());
     }
 
     private RefusedForSafety notFound(UndoneStatement statement, RowSearch.Searched searched) {

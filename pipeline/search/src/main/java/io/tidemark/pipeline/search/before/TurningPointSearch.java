@@ -18,9 +18,10 @@ import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.runtime.server.ServerAnswer;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import io.tidemark.pipeline.search.find.SearchEnd;
@@ -131,9 +132,9 @@ public final class TurningPointSearch {
                         + ", so the statement cannot be found",
                 "`tidemark info` shows what the repository has"));
         ArchivedLog log = awaitOptional(ArchivedLog.of(repository, system)).orElseThrow(noWal);
-        List<LogSpan> spans = ArchivedPath.spans(log, asked.timeline());
+        List<LogSpan> spans = new WalEnds(log).spans(asked.timeline());
         if (spans.size() > 1 && !asked.chosen()) {
-            TimelinesInUse inUse = new RecoveryReader(new Inventory(repository, log.system())).inUse();
+            TimelinesInUse inUse = new WalView(new Inventory(repository, log.system())).inUse();
             if (inUse.isUndecided()) {
                 throw ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of());
             }

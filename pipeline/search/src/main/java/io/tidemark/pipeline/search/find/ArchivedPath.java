@@ -11,7 +11,6 @@ import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
-import io.tidemark.pipeline.repository.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
@@ -27,7 +26,6 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * One path through the timelines, from the oldest archived WAL to the end of one timeline. A cluster has several paths if it
@@ -42,18 +40,7 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
         own = List.copyOf(own);
     }
 
-    /**
-     * Returns the spans for {@link #all}, with the {@code .partial} files that a restore would read.
-     *
-     * @param named the timeline that the user has asked for; null for the newest one that is not abandoned
-     */
-    public static List<LogSpan> spans(ArchivedLog log, @Nullable TimelineId named) {
-        return await(log.spans(
-                named == null
-                        ? TimelineMarks.of(log.objects(), log.system())
-                                .map(marks -> timeline -> !marks.abandoned().contains(timeline))
-                        : Mono.just(timeline -> timeline.compareTo(named) <= 0)));
-    }
+
 
     /**
      * Reads the history files, and returns all paths, the one to the newest timeline first. Those to abandoned timelines come last.
@@ -90,15 +77,7 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
         return paths;
     }
 
-    /** Does the same for the segments that the inventory has listed. */
-    public static List<ArchivedPath> all(ArchivedLog log, Inventory inventory) {
-        return all(
-                log,
-                inventory,
-                inventory.timelines().stream()
-                        .flatMap(timeline -> inventory.segments().extent(timeline.timeline()).stream())
-                        .toList());
-    }
+
 
     private static Stream<LogSpan> behind(@Nullable WalSegmentName taken, LogSpan span, WalSegmentSize size) {
         if (taken == null) {

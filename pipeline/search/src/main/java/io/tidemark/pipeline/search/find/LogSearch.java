@@ -20,10 +20,9 @@ import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
 import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.repository.catalog.recovery.WalTimes;
-import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
-import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
-import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.runtime.server.ServerAnswer;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -94,30 +93,13 @@ public final class LogSearch {
 
     /** For a caller that has an inventory of the same system already. */
     public static LogSearch of(ArchivedLog log, Inventory inventory) {
-        return new LogSearch(log, inventory, ArchivedPath.all(log, inventory, ArchivedPath.spans(log, null)));
+        return new LogSearch(log, inventory, ArchivedPath.all(log, inventory, new WalEnds(log).spans(null)));
     }
 
     /** Does the same for a caller that has listed all WAL, which spares the requests for the ends of timelines and for expired segments. */
-    static LogSearch ofListed(ArchivedLog all, Inventory system, Timelines timelines) {
-        SegmentRuns archived = system.segments().copy();
-        archived.leaveOut(timelines.size());
-        // The model has read the .partial files that count.
-        timelines.wal().unfinished().forEach((segment, end) -> {
-            if (system.streamed().endIn(segment, timelines.size()).isBefore(end)) {
-                archived.add(segment, 0);
-            }
-        });
-        ArchivedLog log = all.ofListed(timelines.wal()::contains);
-        List<LogSpan> spans = log.spans(
-                archived.timelines().stream()
-                        .flatMap(timeline -> archived.extent(timeline).stream())
-                        .toList(),
-                system.streamed(),
-                timelines.newestFirst().stream()
-                        .flatMap(timeline -> timelines.known(timeline).stream())
-                        .map(StoredHistory::history)
-                        .toList());
-        return new LogSearch(log, system, ArchivedPath.all(log, system, spans));
+    static LogSearch ofListed(WalView wal, WalSegmentSize size) {
+        ArchivedLog log = wal.log(size).ofListed(wal.model(size).timelines().wal()::contains);
+        return new LogSearch(log, wal.system(), ArchivedPath.all(log, wal.system(), wal.spans(size)));
     }
 
     /** Returns the same search without segments that have not been inspected yet. It answers sooner, since it need not read them. */

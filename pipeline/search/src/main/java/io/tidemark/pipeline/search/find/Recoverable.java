@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.search.find;
 
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import java.time.Instant;
@@ -42,12 +42,11 @@ public record Recoverable(
      */
     public static Recoverable of(Inventory system) {
         try {
-            RecoveryReader reader = new RecoveryReader(system);
+            WalView reader = new WalView(system);
             TimelinesInUse inUse = reader.inUse();
             RecoveryWindow window = inUse.isUndecided() ? null : reader.window();
             Optional<LogSearch> search = Optional.ofNullable(system.segmentSize())
-                    .map(size -> LogSearch.ofListed(
-                            reader.log(size), system, reader.model(size).timelines()));
+                    .map(size -> LogSearch.ofListed(reader, size));
             return new Recoverable(
                     window == null ? null : window.from(),
                     window == null ? null : window.until(),

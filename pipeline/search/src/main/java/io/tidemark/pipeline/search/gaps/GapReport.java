@@ -2,29 +2,33 @@ package io.tidemark.pipeline.search.gaps;
 
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
-import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.search.find.ArchivedPath;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The missing WAL of one cluster.
+ * The gaps in the WAL of one cluster.
  *
  * @param gaps ordered by timeline and position
  * @param more the number of missing segments that are not in {@code gaps}, because there are too many gaps to list
@@ -38,7 +42,10 @@ public record GapReport(
         long closed,
         @Nullable WalGap blocking) {
 
-    public GapReport {
+    /** So many gaps of a path are described. */
+ private static final int MOST_GAPS = 20;
+
+ public GapReport {
         gaps = List.copyOf(gaps);
     }
 
@@ -48,89 +55,50 @@ public record GapReport(
      * @param wanted the cluster's system identifier; null for the newest cluster that has WAL
      */
     public static Optional<GapReport> of(Repository repository, @Nullable SystemIdentifier wanted) {
-        return of(repository, wanted, GapReport::unusablePartial);
+        return awaitOptional(ArchivedLog.of(repository, wanted))
+                .map(log -> of(WalView.ofCertainGaps(repository, log.system()), log.segmentSize()));
     }
 
-    /** Does the same without a {@code .partial} file that is there, but cannot be used. */
-    public static Optional<GapReport> ofAbsent(Repository repository, SystemIdentifier wanted) {
-        return of(repository, wanted, (path, system) -> Optional.empty());
+    private static GapReport of(WalView view, WalSegmentSize size) {
+        Inventory system = view.system();
+        RecoveryModel model = view.model(size);
+        view.examine(model.timelines(), view::mayAsk);
+        List<Header> sound = view.sound(model).backups();
+        ArchivedLog log = view.log(size).ofListed(model.timelines().wal()::contains);
+        Map<WalSegmentName, WalGap> shown = new TreeMap<>();
+        Set<WalSegmentName> seen = new HashSet<>();
+        WalGap blocking = null;
+        long more = 0;
+        List<ArchivedPath> paths = ArchivedPath.all(log, system, view.spans(size));
+        for (ArchivedPath path : paths) {
+            Lsn from = path.spans().get(0).first().start(size);
+            // Only gaps on the path to the newest timeline prevent a restore to the newest moment.
+            Lsn newest = sound.stream()
+                    .filter(backup -> path.equals(paths.get(0)) && path.contains(backup))
+                    .map(Header::redo)
+                    .max(Comparator.naturalOrder())
+                    .orElse(LogSpan.END);
+            int count = 0;
+            for (WalView.Gap gap : view.gaps(model, TimelinePath.of(path.history()), from)) {
+                boolean mayBlock = blocking == null && gap.span().last().end(size).isAfter(newest);
+                if (isBeforeAll(gap, from, size) || !seen.add(gap.span().first())) {
+                    continue;
+                }
+                if (count++ >= MOST_GAPS && !mayBlock) {
+                    more += gap.span().count(size);
+                    continue;
+                }
+                WalGap described = WalGap.of(gap, path, log, sound);
+                shown.put(described.first(), described);
+                blocking = mayBlock && described.lost() != null && described.after() == null ? described : blocking;
+            }
+        }
+        long closed = system.timelines().stream().mapToLong(Timeline::asFound).sum();
+        return new GapReport(system.system(), List.copyOf(shown.values()), more, closed, blocking);
     }
 
-    private static Optional<GapReport> of(
-            Repository repository,
-            @Nullable SystemIdentifier wanted,
-            BiFunction<ArchivedPath, Inventory, Optional<LogSpan>> atTheEnd) {
-        return awaitOptional(ArchivedLog.of(repository, wanted)).map(log -> {
-            Inventory first = new Inventory(repository, log.system());
-            // If the first listing shows a gap, a second one decides: a listing that runs while segments are stored can
-            // contain a newer segment but not the one before it.
-            boolean whole = first.timelines().stream()
-                    .allMatch(timeline -> timeline.gaps().isEmpty());
-            return of(log, whole ? first : new Inventory(repository, log.system()), atTheEnd);
-        });
-    }
-
-    private static GapReport of(
-            ArchivedLog log, Inventory system, BiFunction<ArchivedPath, Inventory, Optional<LogSpan>> atTheEnd) {
-        KnownDamage damage = system.damage();
-        List<Timeline> timelines = system.timelines();
-        List<LogSpan> lost = timelines.stream()
-                .flatMap(timeline -> timeline.gaps().stream())
-                .map(gap -> new LogSpan(gap.first(), gap.last()))
-                .toList();
-        List<List<WalGap>> paths = ArchivedPath.all(log, system).stream()
-                .map(path -> Stream.concat(
-                                WalReach.missing(
-                                        TimelinePath.of(path.history()),
-                                        path.spans(),
-                                        path.own(),
-                                        lost,
-                                        system.expiredWal(),
-                                        path.size())
-                                        .stream(),
-                                atTheEnd.apply(path, system).stream())
-                        .map(gap -> WalGap.of(gap, path, log, system, damage))
-                        .toList())
-                .toList();
-        Map<WalSegmentName, WalGap> all = new TreeMap<>();
-        paths.forEach(gaps -> gaps.forEach(gap -> all.putIfAbsent(gap.first(), gap)));
-        return new GapReport(
-                log.system(),
-                List.copyOf(all.values()),
-                timelines.stream()
-                        .mapToLong(timeline -> timeline.missing()
-                                - timeline.gaps().stream()
-                                        .mapToLong(Gap::segments)
-                                        .sum())
-                        .sum(),
-                timelines.stream().mapToLong(Timeline::asFound).sum(),
-                // Only gaps on the path to the newest timeline prevent a restore to the newest moment.
-                paths.stream()
-                        .limit(1)
-                        .flatMap(List::stream)
-                        .filter(gap -> gap.lost() != null && gap.after() == null)
-                        .findFirst()
-                        .orElse(null));
-    }
-
-    /**
-     * Returns the segment at the end of a path if only a {@code .partial} file has it, and a recovery cannot use that file. The file is damaged, or its
-     * history file is missing. Once a later timeline has a backup, the newest moment does not depend on the file.
-     */
-    private static Optional<LogSpan> unusablePartial(ArchivedPath path, Inventory system) {
-        WalSegmentName last = path.spans().get(path.spans().size() - 1).last();
-        return system.mayBePartial()
-                .extent(path.timeline())
-                .map(LogSpan::last)
-                .filter(partial -> partial.compareTo(last) >= 0)
-                .filter(partial -> system.keptBackups().stream()
-                        .noneMatch(backup -> backup.timeline().compareTo(path.timeline()) > 0))
-                .filter(partial -> new RecoveryReader(system)
-                        .model(path.size())
-                        .timelines()
-                        .wal()
-                        .broken()
-                        .contains(partial))
-                .map(partial -> new LogSpan(partial, partial));
+    /** The oldest stored segment may be a timeline's last one, in whose place recovery reads that of the next timeline. */
+    private static boolean isBeforeAll(WalView.Gap gap, Lsn from, WalSegmentSize size) {
+        return gap.cause() == GapCause.EXPIRED && gap.span().first().start(size).equals(from);
     }
 }

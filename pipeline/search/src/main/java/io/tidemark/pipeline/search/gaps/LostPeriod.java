@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
@@ -12,6 +13,7 @@ import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,10 +38,11 @@ public record LostPeriod(
         if (damage.isEmpty() || size == null) {
             return List.of();
         }
-        ArchivedLog log = system.through(repository.objects()).log(size);
-        SegmentRuns replayable = damage.replayable(system.segments(), size);
+        WalView view = new WalView(system.through(repository.objects()));
+        ArchivedLog log = view.log(size);
+        SegmentRuns replayable = damage.replayable(view.model(size).timelines().wal(), size);
         List<LostPeriod> all = new ArrayList<>();
-        for (ArchivedPath path : ArchivedPath.all(log, system)) {
+        for (ArchivedPath path : ArchivedPath.all(log, system, view.spans(size))) {
             List<LostPeriod> lost = new ArrayList<>();
             List<Header> backups = system.keptBackups().stream()
                     .filter(path::contains)
@@ -49,7 +52,7 @@ public record LostPeriod(
                 WalGap.Lost gap = TimelinePath.of(path.history())
                                 .segmentAt(span.first().start(size), size)
                                 .equals(span.first())
-                        ? WalGap.of(span, path, log, system, damage).lost()
+                        ? WalGap.of(new WalView.Gap(span, GapCause.DAMAGED), path, log, damage.sound(backups)).lost()
                         : null;
                 if (gap != null) {
                     lost.add(new LostPeriod(path.timeline(), gap.from(), gap.to()));

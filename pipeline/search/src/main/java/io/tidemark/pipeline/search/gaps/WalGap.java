@@ -1,18 +1,16 @@
 package io.tidemark.pipeline.search.gaps;
 
-import static io.tidemark.pipeline.base.control.Await.awaitOptional;
-
 import com.google.gson.annotations.SerializedName;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
-import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.recovery.WalTimes;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import java.time.Instant;
@@ -21,10 +19,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Missing WAL, while there is later WAL on the same path.
+ * A part of a path that no recovery gets through.
  *
  * @param why whether it was deleted on purpose
- * @param lastCommit when the last transaction before the gap ended; null if there is none
+ * @param cause what is wrong with the first segment
+ * @param lastCommit when the last transaction before the gap was committed; null if there is none
  * @param before the backup from which a restore can reach the gap; null if there is none, so that the gap prevents no restore
  * @param after the first backup after the gap, from which restores are possible again; null if there is none
  * @param lost the moments that cannot be restored because of the gap; null if there are none
@@ -34,6 +33,7 @@ public record WalGap(
         WalSegmentName last,
         long segments,
         Why why,
+ GapCause cause,
         @Nullable Instant lastCommit,
         @SerializedName("backupBefore") @Nullable BackupLabel before,
         @SerializedName("backupAfter") @Nullable BackupLabel after,
@@ -52,17 +52,17 @@ public record WalGap(
      */
     public record Lost(Instant from, @Nullable Instant to) {}
 
-    /** Finds out which moments are lost without these segments of a path. */
-    static WalGap of(LogSpan gap, ArchivedPath path, ArchivedLog log, Inventory system, KnownDamage damage) {
+    /**
+     * Finds out which moments a gap of a path costs.
+     *
+     * @param sound the backups that can be restored
+     */
+    static WalGap of(WalView.Gap found, ArchivedPath path, ArchivedLog log, List<Header> sound) {
+        LogSpan gap = found.span();
         Lsn start = gap.first().start(path.size());
-        Lsn end = gap.last().end(path.size());
-        Instant lastCommit = awaitOptional(
-                        log.backwards(path.between(Lsn.INVALID, start), facts -> facts.ends() != null)
-                                .next())
-                .map(found -> found.facts().ends())
-                .map(LogFacts.Ends::to)
-                .orElse(null);
-        List<Header> backups = damage.sound(system.keptBackups()).stream()
+        Lsn end = found.cause() == GapCause.BREAK ? start : gap.last().end(path.size());
+        Instant lastCommit = new WalTimes(log).lastCommit(path.between(Lsn.INVALID, start)).orElse(null);
+        List<Header> backups = sound.stream()
                 .filter(path::contains)
                 .sorted(Comparator.comparing(Header::label))
                 .toList();
@@ -85,7 +85,8 @@ public record WalGap(
                 gap.first(),
                 gap.last(),
                 gap.count(path.size()),
-                system.expiredWal().isRemoved(gap.first()) ? Why.EXPIRED : Why.LOST,
+                found.cause() == GapCause.EXPIRED ? Why.EXPIRED : Why.LOST,
+ found.cause(),
                 lastCommit,
                 before == null ? null : before.label(),
                 after == null ? null : after.label(),

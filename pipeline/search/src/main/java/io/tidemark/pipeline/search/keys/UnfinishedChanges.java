@@ -18,9 +18,9 @@ import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
-import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,13 +56,13 @@ final class UnfinishedChanges {
     void readStreamed() {
         StreamedSegments streamed = new StreamedSegments(repository.objects(), system);
         StreamedWal wal = new StreamedWal();
-        awaitEach(streamed.pieces(), wal::add);
+        awaitEach(streamed.names().pieces(), wal::add);
         if (wal.isEmpty()) {
             return;
         }
         WalSegmentSize size = awaitOptional(streamed.segmentSize()).orElse(null);
         if (size == null) {
-            awaitOptional(streamed.pieces().next())
+            awaitOptional(streamed.names().pieces().next())
                     .ifPresent(
                             piece -> doubts.accept(piece.objectName() + " and all other streamed WAL cannot be read"));
             return;
@@ -117,7 +117,7 @@ final class UnfinishedChanges {
 
     private List<KeyChange> readPartial(ObjectName object, WalSegmentName segment, Facts facts) {
         WalSegmentSize size = facts.segmentSize(object.value());
-        Flux<ByteBuf> content = new StoredSegments(repository.objects(), system)
+        Flux<ByteBuf> content = WalView.archived(repository.objects(), system)
                 .partial(ObjectNames.parse(object).orElseThrow(), segment, size);
         return read(segment, size, asked -> asked.equals(segment) ? content : Flux.empty());
     }
@@ -136,7 +136,7 @@ final class UnfinishedChanges {
             }
         };
         TimelineHistory history = await(StoredHistory.orNone(repository.objects(), system, segment.timeline()));
-        ReplayedKeys found = await(new KeysOfReplay(new StoredSegments(repository.objects(), system), size, wal)
+        ReplayedKeys found = await(new KeysOfReplay(WalView.archived(repository.objects(), system), size, wal)
                 .between(history, segment.start(size), segment.end(size)));
         if (!found.unread().isEmpty()) {
             throw new IntegrityFailed("it cannot be read, and may change pg_tde's keys");

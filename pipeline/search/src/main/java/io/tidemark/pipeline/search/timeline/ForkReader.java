@@ -16,6 +16,7 @@ import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
 import java.util.Comparator;
@@ -44,6 +45,11 @@ record ForkReader(ArchivedLog log, Timelines timelines, TimelineId timeline, Anc
                     .orElse(promoted);
             return Optional.of(new Fork(left.timeline(), left.end(), shared, promoted));
         } catch (ObjectMissing | KeysFailed unknown) {
+            return Optional.empty();
+        } catch (AccessRefused refused) {
+            if (!refused.isAboutOneObject()) {
+                throw refused;
+            }
             return Optional.empty();
         }
     }

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.search.timeline;
 
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Backup;
-import io.tidemark.pipeline.search.timeline.RecoveryMap.Cause;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Gap;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.search.timeline.RestoreLines.Stretch;
@@ -133,16 +133,18 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
     private static LaneRow of(Gap gap) {
         String segments = gap.segments() == 1 ? gap.first().toString() : gap.first() + " to " + gap.last();
         String brief = switch (gap.cause()) {
-            case MISSING -> "WAL is missing";
+            case MISSING, EXPIRED -> "WAL is missing";
             case DAMAGED -> "WAL is damaged";
             case MINIMAL -> "wal_level was minimal";
+ case BREAK -> "WAL begins anew";
+ case UNREADABLE -> "WAL cannot be read";
         };
         return new LaneRow(
                 gap.from(),
                 gap.until(),
                 Kind.GAP,
                 brief,
-                gap.cause() != Cause.MISSING
+                gap.cause() != GapCause.MISSING
                         ? brief + ": " + segments
                         : gap.segments() + (gap.segments() == 1 ? " segment" : " segments") + " of WAL missing: "
                                 + segments,

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -170,14 +171,7 @@ public record RecoveryMap(
         }
     }
 
-    /** Why WAL cannot be replayed. */
-    public enum Cause {
-        MISSING,
-        /** The segment is corrupt, or a record in it is damaged. */
-        DAMAGED,
-        /** The server ran with {@code wal_level = minimal}. */
-        MINIMAL
-    }
+    
 
     /**
      * WAL that cannot be replayed, although later WAL exists.
@@ -186,7 +180,7 @@ public record RecoveryMap(
      * @param until the first commit after it
      */
     public record Gap(
-            Instant from, Instant until, WalSegmentName first, WalSegmentName last, long segments, Cause cause) {}
+            Instant from, Instant until, WalSegmentName first, WalSegmentName last, long segments, GapCause cause) {}
 
     /**
      * @param end the first moment to which this backup can be restored

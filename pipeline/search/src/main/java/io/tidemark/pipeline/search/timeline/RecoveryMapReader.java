@@ -5,7 +5,6 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.damage.BadRecordSearch;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
@@ -14,9 +13,9 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.search.keys.AuditedSystem;
 import io.tidemark.pipeline.search.keys.KeyAudit;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Doubt;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link RecoveryMap} of a repository from object names, backup headers, history files and facts about WAL. */
@@ -75,10 +75,9 @@ public final class RecoveryMapReader {
                 .sorted(Comparator.comparing(one -> production.is(one.system())))
                 .toList()) {
             WalSegmentSize size = system.segmentSize();
-            BadRecordSearch damagedRecords = new BadRecordSearch();
-            RecoveryReader reader = new RecoveryReader(system, damagedRecords);
-            SystemReader wal = size == null ? null : new SystemReader(reader, damagedRecords, system, size, doubts);
-            List<Lane> own = KeyRotations.into(wal == null ? withoutWal(system, doubts) : wal.lanes(searched), keys);
+            WalView reader = new WalView(system);
+            List<Lane> own = KeyRotations.into(
+                    size == null ? withoutWal(system, doubts) : new SystemReader(reader, size, searched, doubts).lanes(), keys);
             lanes.addAll(Drops.into(own, repository, system, searched, doubts));
             abandoned.put(system.system(), Set.copyOf(system.marks().abandoned()));
             try {
@@ -118,7 +117,7 @@ public final class RecoveryMapReader {
                         null,
                         List.of(),
                         List.of(),
-                        backups(system, timeline),
+                        backups(system, timeline, any -> false),
                         List.of(),
                         List.of()))
                 .toList();
@@ -128,15 +127,15 @@ public final class RecoveryMapReader {
         return lanes;
     }
 
-    /** Returns the complete backups that ended on a timeline, ascending. Corrupt ones are left out. */
-    static List<RecoveryMap.Backup> backups(Inventory system, TimelineId timeline) {
+    /** Returns the complete backups that ended on a timeline, ascending. Corrupt and disputed ones are left out. */
+    static List<RecoveryMap.Backup> backups(Inventory system, TimelineId timeline, Predicate<Header> isDisputed) {
         List<RecoveryMap.Backup> all = new ArrayList<>();
         Map<BackupLabel, String> notes = system.notes();
         for (RootInfo.Backup backup : system.backups()) {
             Header header = backup.header();
             if (header != null
                     && header.timeline().equals(timeline)
-                    && !system.damage().affects(backup.label())) {
+                    && !system.damage().affects(backup.label()) && !isDisputed.test(header)) {
                 all.add(new RecoveryMap.Backup(
                         backup.label(),
                         header.backup(),

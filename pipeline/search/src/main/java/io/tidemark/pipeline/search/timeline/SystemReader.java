@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.search.timeline;
 
 import static io.tidemark.pipeline.base.control.Await.await;
-import static io.tidemark.pipeline.base.control.Await.awaitList;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
@@ -13,27 +12,29 @@ import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.repository.catalog.damage.BadRecordSearch;
-import io.tidemark.pipeline.repository.catalog.damage.MinimalWal;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
-import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Doubt;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Span;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +61,10 @@ final class SystemReader {
     private final List<Header> backups;
     private final SegmentRuns wal;
     private final Timelines timelines;
-    private final BadRecordSearch damagedRecords;
     private final RecoveryModel model;
-
-    /** The segments with restore points or damage. */
-    private final List<SegmentLog> found = new ArrayList<>();
+    private final WalView view;
+    /** The segments with restore points. */
+    private final List<SegmentLog> found;
 
     private final Map<TimelineId, Fork> forks = new HashMap<>();
     private final Map<LogSpan, RunTimes> times = new HashMap<>();
@@ -80,21 +80,18 @@ final class SystemReader {
             @Nullable Instant commit) {}
 
     /**
-     * @param damagedRecords those of the reader. {@link #lanes} adds what it finds, because it also reads segments that nobody has inspected
+     * @param searched how many of the newest segments are searched for restore points and for the stops of replay
      * @param doubts is given a message for each thing that cannot be found out
      */
-    SystemReader(
-            RecoveryReader reader,
-            BadRecordSearch damagedRecords,
-            Inventory system,
-            WalSegmentSize size,
-            List<Doubt> doubts) {
-        this.system = system;
+    SystemReader(WalView view, WalSegmentSize size, long searched, List<Doubt> doubts) {
+        this.view = view;
+        this.system = view.system();
         this.size = size;
         this.doubts = doubts;
-        this.log = system.log(size);
-        this.damagedRecords = damagedRecords;
-        this.model = reader.model(size).without(system.damage());
+        this.log = view.log(size);
+        RecoveryModel stored = view.model(size);
+        this.found = search(stored.without(system.damage()).timelines(), searched);
+        this.model = view.sound(stored);
         this.backups = model.backups();
         this.timelines = model.timelines();
         this.wal = timelines.wal();
@@ -102,23 +99,21 @@ final class SystemReader {
                 .filter(timeline -> timelines.known(timeline).isEmpty())
                 .forEach(timeline -> doubts.add(new Doubt(
                         "where timeline " + timeline + " comes from is not known", "its history file cannot be read")));
+        view.branches(timelines)
+                .open()
+                .forEach(conflict -> doubts.add(new Doubt(
+                        "timeline " + conflict.timeline().number()
+                                + " was written twice, and is shown only as far as both branches agree",
+                        "`tidemark check` says what to do")));
     }
 
-    /** @param searched how many of the newest segments are searched for restore points and damage */
-    List<Lane> lanes(long searched) {
+    List<Lane> lanes() {
         // All timelines that have WAL or backups are shown, and their ancestors.
         SortedSet<TimelineId> shown = wal.timelines();
         wal.timelines()
                 .forEach(timeline -> history(timeline).ancestors().forEach(ancestor -> shown.add(ancestor.timeline())));
         backups.forEach(backup -> shown.add(backup.timeline()));
-        search(searched);
-        // Replay ends at a damaged record.
-        found.stream().filter(SystemReader::isDamaged).map(SegmentLog::segment).forEach(segment -> {
-            wal.remove(segment);
-            damagedRecords.add(segment);
-        });
-        found.forEach(segment -> damagedRecords.readLevel(log, segment));
-        damagedRecords.minimal().forEach(wal::remove);
+        
         for (TimelineId timeline : shown) {
             parent(timeline)
                     .flatMap(left -> begin(timeline).flatMap(new ForkReader(log, timelines, timeline, left)::fork))
@@ -155,9 +150,9 @@ final class SystemReader {
                 .map(LogSpan::first);
     }
 
-    /** Finds the segments with restore points or damage, the newest timeline first. */
-    private void search(long searched) {
-        List<LogSpan> runs = runs();
+    /** Finds the segments with restore points, and lets the view find the stops of replay. */
+    private List<SegmentLog> search(Timelines stored, long searched) {
+        List<LogSpan> runs = stored.wal().spans(size);
         if (runs.size() > MOST_RUNS) {
             throw new IntegrityFailed("an archive whose WAL has more than " + MOST_RUNS + " gaps");
         }
@@ -166,7 +161,7 @@ final class SystemReader {
         for (int i = runs.size() - 1; i >= 0 && left > 0; i--) {
             LogSpan run = runs.get(i);
             long count = Math.min(left, run.count(size));
-            asked.add(new LogSpan(
+            asked.add(0, new LogSpan(
                     WalSegmentName.of(run.timeline(), run.last().end(size).plus(-count * size.bytes()), size),
                     run.last()));
             left -= count;
@@ -176,24 +171,18 @@ final class SystemReader {
                     "restore points are shown only for the newest " + searched + " segments of WAL",
                     "`tidemark timeline` shows all"));
         }
-        found.addAll(awaitList(log.search(asked, LogSpan.Order.NEWEST_FIRST, SystemReader::isTelling)));
-        found.stream()
+        List<SegmentLog> points = view.examineAll(
+                stored, asked, facts -> !facts.restorePoints().isEmpty() || facts.isCut(LogFacts.Part.RESTORE_POINTS));
+        points.stream()
                 .filter(segment -> segment.facts().isCut(LogFacts.Part.RESTORE_POINTS))
                 .forEach(segment -> doubts.add(
                         new Doubt("segment " + segment.segment() + " has more restore points than are shown", "")));
-    }
+ return points;
+ }
 
-    private static boolean isTelling(LogFacts facts) {
-        return !facts.restorePoints().isEmpty()
-                || MinimalWal.mayBeginIn(facts)
-                || !facts.damage().isEmpty()
-                || facts.isCut(LogFacts.Part.RESTORE_POINTS)
-                || facts.isCut(LogFacts.Part.DAMAGE);
-    }
 
-    private static boolean isDamaged(SegmentLog segment) {
-        return !segment.facts().damage().isEmpty();
-    }
+
+
 
     private Mono<RunTimes> readTimes(LogSpan run) {
         return Mono.zip(
@@ -219,7 +208,7 @@ final class SystemReader {
     private Mono<Instant> archived(WalSegmentName segment) {
         return log.of(segment)
                 .map(SegmentLog::archived)
-                .onErrorComplete(why -> why instanceof ObjectMissing || why instanceof KeysFailed);
+                .onErrorComplete(why -> why instanceof ObjectMissing || why instanceof KeysFailed || Unreadable.isRefused(why));
     }
 
     private RunTimes time(LogSpan run) {
@@ -250,15 +239,15 @@ final class SystemReader {
                         .max(Comparator.naturalOrder())
                         .orElse(null),
                 spans(timeline, runs),
-                gaps(runs),
-                RecoveryMapReader.backups(system, timeline),
+                gaps(timeline, runs),
+ RecoveryMapReader.backups(system, timeline, view.branches(timelines)::disputes),
                 List.copyOf(points.values()),
                 List.of());
     }
 
     private List<Span> spans(TimelineId timeline, List<LogSpan> runs) {
         List<Span> all = new ArrayList<>();
-        runs.forEach(run -> span(timeline, run.last().end(size), run.last().end(size), end(run))
+        runs.forEach(run -> span(timeline, timelines.endOf(run), timelines.endOf(run), end(run))
                 .ifPresent(all::add));
         // The end of a timeline may exist only in the first segment of the next one, which PostgreSQL begins with a
         // copy of the shared part.
@@ -301,30 +290,30 @@ final class SystemReader {
                 .orElse(null);
     }
 
-    private List<RecoveryMap.Gap> gaps(List<LogSpan> runs) {
+    /** Returns the gaps between the runs of a timeline, without the WAL that has expired. */
+    private List<RecoveryMap.Gap> gaps(TimelineId timeline, List<LogSpan> runs) {
+        if (runs.size() < 2) {
+            return List.of();
+        }
+        Deque<WalView.Gap> lost = new ArrayDeque<>(view.gaps(
+                view.model(size), TimelinePath.of(TimelineHistory.none(timeline)), runs.get(0).first().start(size)));
+        lost.removeIf(gap -> gap.cause() == GapCause.EXPIRED);
         List<RecoveryMap.Gap> gaps = new ArrayList<>();
         for (int i = 1; i < runs.size(); i++) {
-            LogSpan between = new LogSpan(
-                    runs.get(i - 1).last().next(size), runs.get(i).first().previous(size));
-            List<LogSpan> lost = WalReach.lost(between, system.expiredWal(), size);
+            List<WalView.Gap> between = new ArrayList<>();
+            while (!lost.isEmpty() && lost.peek().span().first().compareTo(runs.get(i).first()) <= 0) {
+                between.add(lost.pop());
+            }
             Instant from = time(runs.get(i - 1)).until();
             Instant until = time(runs.get(i)).from();
-            if (!lost.isEmpty() && from != null && until != null) {
-                WalSegmentName first = lost.get(0).first();
-                boolean damaged =
-                        system.segments().contains(first) && system.damage().blocks(first)
-                                || found.stream().anyMatch(one -> one.segment().equals(first) && isDamaged(one));
+            if (!between.isEmpty() && from != null && until != null) {
                 gaps.add(new RecoveryMap.Gap(
                         from,
                         until.isBefore(from) ? from : until,
-                        first,
-                        lost.get(lost.size() - 1).last(),
-                        lost.stream().mapToLong(span -> span.count(size)).sum(),
-                        damaged
-                                ? RecoveryMap.Cause.DAMAGED
-                                : damagedRecords.minimal().contains(first)
-                                        ? RecoveryMap.Cause.MINIMAL
-                                        : RecoveryMap.Cause.MISSING));
+                        between.get(0).span().first(),
+                        between.get(between.size() - 1).span().last(),
+                        between.stream().mapToLong(gap -> gap.span().count(size)).sum(),
+                        between.get(0).cause()));
             }
         }
         return gaps;

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.Systems;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.stage.FileSource;
 import io.tidemark.pipeline.repository.stage.SegmentRecords;
 import io.tidemark.sinks.ObjectMissing;
@@ -63,7 +64,7 @@ public final class LogSegment {
     }
 
     private static Mono<LogSegment> ofSystem(Repository repository, SystemIdentifier system, WalSegmentName name) {
-        StoredSegments segments = new StoredSegments(repository.objects(), system);
+        StoredSegments segments = WalView.archived(repository.objects(), system);
         return segments.find(name)
                 .map(form -> form.facts().segmentSize(name.toString()))
                 .map(size -> new LogSegment(

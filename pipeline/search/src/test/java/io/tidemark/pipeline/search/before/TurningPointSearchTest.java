@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.search.before;
 
-import static io.tidemark.pipeline.base.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.runtime.server.ServerAnswer;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import java.time.Instant;
@@ -197,7 +197,7 @@ final class TurningPointSearchTest {
             return TurningPointSearch.of(
                             "paris",
                             archive.log(),
-                            await(archive.log().spans()),
+                            new WalEnds(archive.log()).spans(null),
                             null,
                             ServerAnswer.NOT_ASKED,
                             archive.cpu())

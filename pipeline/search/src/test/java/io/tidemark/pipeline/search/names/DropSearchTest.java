@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.search.names;
 
-import static io.tidemark.pipeline.base.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -9,6 +8,7 @@ import io.tidemark.pipeline.postgres.wal.MadeNames;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -168,7 +168,7 @@ final class DropSearchTest {
             archive.put(wal, TimelineId.FIRST);
         }
         return new DropSearch(archive.log(), new Inventory(archive.objects(), MadeArchive.SYSTEM), archive.cpu())
-                .newestFirst(await(archive.log().spans()), wanted)
+                .newestFirst(new WalEnds(archive.log()).spans(null), wanted)
                 .toList();
     }
 }

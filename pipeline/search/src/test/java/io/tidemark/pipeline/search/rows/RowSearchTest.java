@@ -19,6 +19,7 @@ import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.search.names.WantedName;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -276,7 +277,7 @@ final class RowSearchTest {
                 facts.transactions(),
                 facts.damage(),
                 facts.cut(),
-                changed);
+                changed, null);
     }
 
     private List<String> found(String table) {
@@ -308,7 +309,7 @@ final class RowSearchTest {
         return new RowSearch(
                 archive.log(),
                 new Inventory(archive.objects(), MadeArchive.SYSTEM),
-                await(archive.log().spans()),
+                new WalEnds(archive.log()).spans(null),
                 archive.cpu());
     }
 }

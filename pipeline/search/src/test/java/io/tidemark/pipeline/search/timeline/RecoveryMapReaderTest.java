@@ -10,9 +10,9 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.postgres.wal.log.LogInspector;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Backup;
-import io.tidemark.pipeline.search.timeline.RecoveryMap.Cause;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Gap;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;
@@ -78,7 +78,7 @@ final class RecoveryMapReaderTest {
         assertThat(one.spans())
                 .containsExactly(new Span(at("10:10:00"), at("10:20:00")), new Span(at("12:30:00"), at("14:01:00")));
         assertThat(one.gaps())
-                .containsExactly(new Gap(at("10:20:00"), at("12:00:00"), name(1, 3), name(1, 3), 1, Cause.MISSING));
+                .containsExactly(new Gap(at("10:20:00"), at("12:00:00"), name(1, 3), name(1, 3), 1, GapCause.MISSING));
         assertThat(one.backups()).extracting(Backup::label).containsExactly(first, second);
         assertThat(one.restorePoints()).extracting(RestorePoint::name).containsExactly("before release", "last words");
         Lane two = map.lanes().get(1);
@@ -191,8 +191,8 @@ final class RecoveryMapReaderTest {
 
         assertThat(made.read().lanes().get(0).gaps())
                 .containsExactly(
-                        new Gap(at("11:00:00"), at("16:00:00"), name(1, 2), name(1, 2), 1, Cause.MISSING),
-                        new Gap(at("16:00:00"), at("19:00:00"), name(1, 8), name(1, 8), 1, Cause.MISSING));
+                        new Gap(at("11:00:00"), at("16:00:00"), name(1, 2), name(1, 2), 1, GapCause.MISSING),
+                        new Gap(at("16:00:00"), at("19:00:00"), name(1, 8), name(1, 8), 1, GapCause.MISSING));
     }
 
     @Test
@@ -214,7 +214,7 @@ final class RecoveryMapReaderTest {
 
         assertThat(lane.spans()).containsExactly(new Span(at("10:30:00"), at("12:00:00")));
         assertThat(lane.gaps())
-                .containsExactly(new Gap(at("12:00:00"), at("14:00:00"), name(1, 4), name(1, 4), 1, Cause.DAMAGED));
+                .containsExactly(new Gap(at("12:00:00"), at("14:00:00"), name(1, 4), name(1, 4), 1, GapCause.DAMAGED));
     }
 
     @Test

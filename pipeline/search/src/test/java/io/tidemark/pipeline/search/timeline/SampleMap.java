@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -11,7 +12,6 @@ import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Backup;
-import io.tidemark.pipeline.search.timeline.RecoveryMap.Cause;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Gap;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.KeyRotation;
@@ -53,7 +53,7 @@ public final class SampleMap {
                 at("01T02:00"),
                 at("16T09:12"),
                 List.of(new Span(at("01T02:14"), at("06T21:40")), new Span(at("08T02:15"), at("16T09:12"))),
-                List.of(new Gap(at("06T21:40"), at("07T13:05"), missing, missing, 1, Cause.MISSING)),
+                List.of(new Gap(at("06T21:40"), at("07T13:05"), missing, missing, 1, GapCause.MISSING)),
                 List.of(
                         backup("01T02:14", BackupKind.FULL),
                         backup("08T02:15", BackupKind.FULL),

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.segments.WalState;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.pipeline.repository.stage.CheckWal;
 import io.tidemark.pipeline.repository.stage.SegmentRecords;
@@ -66,7 +67,7 @@ public final class KeysOfReplay {
     }
 
     public KeysOfReplay(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
-        this(new StoredSegments(objects, system), size, null);
+        this(WalView.archived(objects, system), size, null);
     }
 
     public KeysOfReplay(StoredSegments stored, WalSegmentSize size, @Nullable Unarchived unarchived) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.postgres.wal.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param damage positions of records with a wrong length or CRC-32C; replay ends there
  * @param cut the parts that are incomplete, because there was too much, or because a record continues in the next segment
  * @param changed the files in which rows were inserted, updated or deleted
+ * @param seam null if it is not known for all of these segments
  */
 public record LogFacts(
         long records,
@@ -45,7 +47,8 @@ public record LogFacts(
         List<Transaction> transactions,
         List<Lsn> damage,
         Set<Part> cut,
-        ChangedFiles changed) {
+        ChangedFiles changed,
+ @Nullable Seam seam) {
 
     /** The names of the restore points with which {@code check} tests archiving begin with this. */
     public static final String POINT_OF_CHECK = "tidemark-check-";
@@ -71,7 +74,7 @@ public record LogFacts(
             List.of(),
             List.of(),
             Set.of(),
-            ChangedFiles.NONE);
+            ChangedFiles.NONE, null);
 
     /** How many of the largest transactions are kept. */
     static final int MOST_TRANSACTIONS = 8;
@@ -249,7 +252,13 @@ public record LogFacts(
                         .values()),
                 joined(damage, next.damage, most, Part.DAMAGE, less),
                 less,
-                changed.and(next.changed, most));
+                changed.and(next.changed, most),
+                seamWith(next));
+    }
+
+    private @Nullable Seam seamWith(LogFacts next) {
+        boolean isUnknown = seam == null && records > 0 || next.seam == null && next.records > 0;
+        return isUnknown ? null : merged(seam, next.seam, Seam::and);
     }
 
     /**
@@ -283,8 +292,7 @@ public record LogFacts(
                         names,
                         transactions,
                         damage,
-                        less,
-                        changed),
+                        less, changed, seam),
                 most);
     }
 
@@ -309,8 +317,7 @@ public record LogFacts(
                 names,
                 transactions,
                 damage,
-                less,
-                changed);
+                less, changed, seam);
     }
 
     /** Returns the transactions that wrote the most, the largest first. */

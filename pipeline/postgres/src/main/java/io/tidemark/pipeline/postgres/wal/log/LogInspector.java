@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.RowChange;
+import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.SegmentReport;
 import io.tidemark.pipeline.postgres.wal.SelectiveReading;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
@@ -139,6 +140,15 @@ public final class LogInspector implements SelectiveReading {
      * @param damage positions of records with a wrong length or CRC-32C
      */
     public LogFacts facts(List<Lsn> damage) {
+        return facts(damage, null);
+    }
+
+    /** Returns the facts of a whole segment, which a check has fed to this inspector. */
+    public LogFacts facts(SegmentReport checked) {
+        return facts(checked.badRecords(), checked.seam());
+    }
+
+    private LogFacts facts(List<Lsn> damage, @Nullable Seam seam) {
         if (damage.size() >= SegmentReport.MAX_BAD_RECORDS) {
             cut.add(Part.DAMAGE);
         }
@@ -160,7 +170,7 @@ public final class LogInspector implements SelectiveReading {
                 transactions.largest(),
                 damage,
                 cut,
-                changed.result());
+                changed.result(), seam);
     }
 
     private void log(Lsn lsn, XlogData data) {

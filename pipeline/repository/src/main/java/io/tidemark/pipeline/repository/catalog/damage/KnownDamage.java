@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The damage of one system that matters: what a kept backup needs, or a recovery from one. Damage of objects that have expired is
@@ -85,14 +84,7 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
         return blocked.stream().anyMatch(span -> span.contains(segment));
     }
 
-    /** Returns the same damage, with more segments that cannot be replayed. */
-    public KnownDamage blocking(List<WalSegmentName> segments) {
-        return new KnownDamage(
-                findings,
-                backups,
-                Stream.concat(blocked.stream(), segments.stream().map(one -> new LogSpan(one, one)))
-                        .toList());
-    }
+
 
     /**
      * Returns the same damage, with backups that lack a part of their cluster.
@@ -124,7 +116,7 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
         SegmentRuns sound = wal.copy();
         blocked.stream()
                 .filter(span -> span.first().fits(size) && span.last().fits(size))
-                .forEach(span -> span.names(size, LogSpan.Order.OLDEST_FIRST).forEach(sound::remove));
+                .forEach(span -> span.names(size, LogSpan.Order.OLDEST_FIRST).forEach(sound::addBroken));
         return sound;
     }
 }

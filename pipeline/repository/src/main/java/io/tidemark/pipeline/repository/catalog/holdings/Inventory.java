@@ -21,6 +21,7 @@ import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.ProofName;
@@ -41,6 +42,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -89,8 +92,7 @@ public final class Inventory {
      * Lists a whole repository once, and returns an inventory for each system. Afterwards {@link #segments}, {@link #histories},
      * {@link #manifests}, {@link #expiredWal}, {@link #marks} and {@link #recordedDamage} need no request. Backups are opened only if there is damage.
      *
-     * @param others gets the names that an inventory does not keep: those of conflicting WAL, and of segments that are stored only
-     *     under pg_tde's encryption
+     * @param others gets the names that an inventory does not keep: those of segments that are stored only under pg_tde's encryption
      */
     public static List<Inventory> ofListing(
             Flux<StoredObject> listing, SealedObjects objects, BiConsumer<SystemIdentifier, CatalogName> others) {
@@ -132,8 +134,9 @@ public final class Inventory {
             marks.value = null;
         } else if (name instanceof ProofName.OfDamage) {
             damage.value = null;
-        } else if (name.original() instanceof CatalogName.Rival
-                || name.original() instanceof CatalogName.AsFound found
+        } else if (name.original() instanceof CatalogName.Rival) {
+            wal.rivals().add(object.name());
+        } else if (name.original() instanceof CatalogName.AsFound found
                         && !normalSegments().contains(found.segment())) {
             others.accept(system, name);
         }
@@ -151,15 +154,17 @@ public final class Inventory {
     }
 
     /** Does the same, with the segments of a later listing added, and with its streamed pieces in place of the earlier ones. */
-    public Inventory through(
-            SealedObjects other,
-            SegmentRuns archived,
-            SegmentRuns mayBePartial,
-            StreamedWal streamed,
-            WalSegmentSize segmentSize) {
+    public Inventory through(SealedObjects other, ListedWal listed, WalSegmentSize segmentSize) {
         Inventory later = through(other);
-        later.wal.replace(wal.listed().with(archived.names(segmentSize), mayBePartial.names(segmentSize), streamed));
+        later.wal.replace(wal.listed().with(listed, segmentSize));
         return later;
+    }
+
+    /** Returns an inventory that knows only the WAL of a short listing. */
+    public static Inventory of(ArchivedLog log, ListedWal listed) {
+        Inventory some = new Inventory(log.objects(), log.system());
+        some.wal.replace(new StoredWal().with(listed, log.segmentSize()));
+        return some;
     }
 
     public SealedObjects objects() {
@@ -243,6 +248,14 @@ public final class Inventory {
         return all.isEmpty()
                 ? null
                 : segments().extent(all.last()).orElseThrow().last();
+    }
+
+    /** Whether no WAL has arrived in any form since another inventory was read. */
+    public boolean endsAs(Inventory earlier) {
+        return Objects.equals(lastSegment(), earlier.lastSegment())
+                && histories().equals(earlier.histories())
+                && streamed().end().equals(earlier.streamed().end())
+                && rivals() == earlier.rivals();
     }
 
     /** Returns the timelines that have a history file. */
@@ -339,10 +352,25 @@ public final class Inventory {
 
     /** Returns the number of files that came with other content than the stored ones. */
     public long rivals() {
-        return wal.rivals();
+        return wal.rivals().files();
     }
 
-    /** Returns the WAL segments among those files, by timeline. */
+    /** Returns the segments and history files among them, in the order of their names. */
+    public List<CatalogName.Rival> rivalFiles() {
+        return wal.rivals().all();
+    }
+
+    /** Returns the conflicts that these marks leave, by timeline. It reads with each call. */
+    public List<Conflict> conflicts(TimelineMarks decisions) {
+        return new ConflictSearch(this, decisions).all();
+    }
+
+    /** Returns the full name of a branch that a person has typed; empty if no WAL file has that content. */
+    public Optional<BranchName> branch(BranchName typed) {
+        return new ConflictSearch(this, TimelineMarks.NONE).resolve(typed);
+    }
+
+    /** Returns who has archived the conflicting segments and the stored ones, by timeline. */
     public List<RivalWal> rivalWal() {
         return wal.rivalWal();
     }

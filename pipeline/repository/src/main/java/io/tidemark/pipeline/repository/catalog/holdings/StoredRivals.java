@@ -1,9 +1,7 @@
 package io.tidemark.pipeline.repository.catalog.holdings;
 
 import static io.tidemark.pipeline.base.control.Await.await;
-import static java.util.Objects.requireNonNull;
 
-import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.RivalWal;
@@ -19,28 +17,36 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** What the names below {@code rival/} say about one system. Keeps two names for each timeline, and needs the names in their order. */
+/** What the names below {@code rival/} say about one system.  It needs the names in their order. */
 final class StoredRivals {
     private final SegmentRuns segments = new SegmentRuns();
-    private final Map<TimelineId, ObjectName> first = new TreeMap<>();
-    private final Map<TimelineId, ObjectName> last = new TreeMap<>();
+    
+    /** The segments and history files. No recovery depends on other conflicting files. */
+    private final List<CatalogName.Rival> all = new ArrayList<>();
+
     private long files;
 
     void add(ObjectName object) {
         files++;
         if (ObjectNames.parse(object).map(CatalogName::original).orElse(null) instanceof CatalogName.Rival rival
-                && WalSegmentName.isName(rival.file())) {
-            segments.add(WalSegmentName.parse(rival.file()), 0);
-            first.putIfAbsent(rival.timeline(), object);
-            last.put(rival.timeline(), object);
+                && (all.isEmpty() || !all.get(all.size() - 1).equals(rival))) {
+            if (WalSegmentName.isName(rival.file())) {
+                segments.add(WalSegmentName.parse(rival.file()), 0);
+                all.add(rival);
+            } else if (rival.file().endsWith(".history")) {
+                all.add(rival);
+            }
         }
+    }
+
+    List<CatalogName.Rival> all() {
+        return Collections.unmodifiableList(all);
     }
 
     long files() {
@@ -49,12 +55,16 @@ final class StoredRivals {
 
     /** Reads who archived the two sides of each timeline, and when. */
     List<RivalWal> read(SealedObjects objects, SystemIdentifier system, SegmentRuns stored) {
-        List<RivalWal> all = new ArrayList<>();
-        first.forEach((timeline, object) -> {
+        List<RivalWal> sides = new ArrayList<>();
+        segments.timelines().forEach(timeline -> {
+            List<ObjectName> names = all.stream()
+                    .filter(one -> one.timeline().equals(timeline) && WalSegmentName.isName(one.file()))
+                    .map(CatalogName::objectName)
+                    .toList();
             LogSpan refused = segments.extent(timeline).orElseThrow();
-            all.add(new RivalWal(
+            sides.add(new RivalWal(
                     timeline,
-                    side(objects, segments, refused, object, requireNonNull(last.get(timeline))),
+                    side(objects, segments, refused, names.get(0), names.get(names.size() - 1)),
                     stored.from(refused.first())
                             .map(span -> side(
                                     objects,
@@ -64,7 +74,7 @@ final class StoredRivals {
                                     ObjectNames.segment(system, span.last())))
                             .orElse(new RivalWal.Side(null, null, 0, null, null, null))));
         });
-        return all;
+ return sides;
     }
 
     private static RivalWal.Side side(

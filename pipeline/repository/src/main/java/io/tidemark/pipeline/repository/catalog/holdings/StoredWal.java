@@ -19,8 +19,10 @@ import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.log.ListedWal;
 import io.tidemark.pipeline.repository.catalog.log.WalVersions;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -38,7 +40,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -127,7 +128,7 @@ final class StoredWal {
 
     /** Lists the pieces, and adds them to those that are known. */
     void listStreamed(StreamedSegments pieces) {
-        streamed = streamed.and(await(pieces.pieces().collect(StreamedWal::new, StreamedWal::add)));
+        streamed = streamed.and(await(pieces.names().pieces().collect(StreamedWal::new, StreamedWal::add)));
     }
 
     /** Adds the segments that were streamed completely, and are not archived. */
@@ -201,16 +202,16 @@ final class StoredWal {
         return timelines;
     }
 
-    /** Returns a copy with more segments and other pieces. The counts of each timeline stay as they were. */
-    StoredWal with(Stream<WalSegmentName> archived, Stream<WalSegmentName> perhapsPartial, StreamedWal pieces) {
+    /** Returns a copy with the segments of a later listing added, and with its pieces. The counts of each timeline stay as they were. */
+    StoredWal with(ListedWal listed, WalSegmentSize size) {
         StoredWal later = new StoredWal(normal.copy(), all.copy());
         later.histories.addAll(histories);
         later.counts.putAll(counts);
-        later.streamed = pieces;
+        later.streamed = listed.streamed();
         later.versions = versions;
         later.mayBePartial = mayBePartial.copy();
-        perhapsPartial.forEach(segment -> later.mayBePartial.add(segment, 0));
-        archived.forEach(segment -> {
+        listed.mayBePartial().names(size).forEach(segment -> later.mayBePartial.add(segment, 0));
+        listed.segments().names(size).forEach(segment -> {
             later.normal.add(segment, 0);
             later.all.add(segment, 0);
         });
@@ -225,7 +226,7 @@ final class StoredWal {
                 .transform(inTurn(
                         object -> objects.facts(object)
                                 .map(facts -> facts.whole("segmentSize").orElse(0))
-                                .onErrorComplete(TidemarkException.class),
+                                .onErrorComplete(why -> why instanceof TidemarkException || Unreadable.isRefused(why)),
                         1))
                 .filter(WalSegmentSize::isPossible)
                 .map(bytes -> new WalSegmentSize(bytes.intValue()))

@@ -7,14 +7,17 @@ import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.layout.TimelineMark;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.sealed.SmallDocuments;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -24,10 +27,11 @@ import reactor.core.publisher.Mono;
  * highest number in any of them is the last decision.
  *
  * @param last the mark with the highest number, for each timeline that has one
+ * @param branches the last decision about conflicting WAL that can be read, for each timeline that has one
  */
-public record TimelineMarks(Map<TimelineId, Mark> last) {
+public record TimelineMarks(Map<TimelineId, Mark> last, Map<TimelineId, KeptBranch> branches) {
 
-    public static final TimelineMarks NONE = new TimelineMarks(Map.of());
+    public static final TimelineMarks NONE = new TimelineMarks(Map.of(), Map.of());
 
     /** @param written null if the object cannot be read. It then abandons nothing, because anybody may have put it there */
     public record Mark(int number, @Nullable Instant written) {
@@ -43,6 +47,7 @@ public record TimelineMarks(Map<TimelineId, Mark> last) {
 
     public TimelineMarks {
         last = Map.copyOf(last);
+branches = Map.copyOf(branches);
     }
 
     /** Reads the marks. Fails with the store's errors. */
@@ -51,25 +56,34 @@ public record TimelineMarks(Map<TimelineId, Mark> last) {
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .ofType(TimelineMark.class)
                 // Names are listed in order, so the highest number stays.
-                .collectMap(TimelineMark::timeline)
+                .collectMap(name -> Map.entry(name.timeline(), name.subject()))
                 .flatMapIterable(Map::values)
-                .transform(inTurn(name -> read(objects, name).map(mark -> Map.entry(name.timeline(), mark)), 1))
-                .collectMap(Map.Entry::getKey, Map.Entry::getValue)
-                .map(TimelineMarks::new);
+                .transform(inTurn(name -> name.subject() == TimelineMark.Subject.BRANCH ? readBranch(objects, name) : read(objects, name), 1))
+                .reduce(NONE, TimelineMarks::and);
     }
 
-    private static Mono<Mark> read(SealedObjects objects, TimelineMark name) {
+    private static Mono<TimelineMarks> read(SealedObjects objects, TimelineMark name) {
         return objects.verified(name.objectName())
                 .map(facts -> new Mark(
                         name.number(), facts.text("written").map(UtcTime::parse).orElse(null)))
-                .onErrorReturn(Unreadable::isAboutOneObject, new Mark(name.number(), null));
+                .onErrorReturn(Unreadable::isAboutOneObject, new Mark(name.number(), null))
+                .map(mark -> new TimelineMarks(Map.of(name.timeline(), mark), Map.of()));
+    }
+
+    /** If the last decision cannot be read, the conflict is open again. */
+    private static Mono<TimelineMarks> readBranch(SealedObjects objects, TimelineMark name) {
+        return SmallDocuments.read(objects, name.objectName(), line -> KeptBranch.parse(name.number(), line))
+                .onErrorComplete(Unreadable::isAboutOneObject)
+                .map(kept -> new TimelineMarks(Map.of(), Map.of(name.timeline(), kept)));
     }
 
     /** Joins the marks of two repositories. */
     public TimelineMarks and(TimelineMarks other) {
         Map<TimelineId, Mark> all = new HashMap<>(last);
         other.last.forEach((timeline, mark) -> all.merge(timeline, mark, Mark::later));
-        return new TimelineMarks(all);
+        Map<TimelineId, KeptBranch> kept = new HashMap<>(branches);
+        other.branches.forEach((timeline, one) -> kept.merge(timeline, one, BinaryOperator.maxBy(Comparator.comparing(KeptBranch::number))));
+        return new TimelineMarks(all, kept);
     }
 
     public SortedSet<TimelineId> abandoned() {

@@ -39,6 +39,7 @@ final class WalHoldings {
     /** Starts without any WAL. The caller adds the names of its own listing to {@link #listed}, and then calls {@link #countStreamed}. */
     void beginListing() {
         replace(new StoredWal());
+ rivals.value = new StoredRivals();
     }
 
     void countStreamed() {
@@ -75,9 +76,9 @@ final class WalHoldings {
         return timelines.get();
     }
 
-    long rivals() {
-        return rivals.get().files();
-    }
+    StoredRivals rivals() {
+ return rivals.get();
+ }
 
     List<RivalWal> rivalWal() {
         return rivalWal.get();

@@ -74,7 +74,7 @@ final class NameParser {
             case "tombstone 3" -> tombstone(system, last);
             case "hold 3" -> Optional.of(hold(system, last));
             case "abandoned 4" ->
-                Optional.of(new TimelineMark(system, TimelineId.parse(parts[2]), Integer.parseInt(last)));
+                Optional.of(TimelineMark.parse(system, TimelineId.parse(parts[2]), last));
             case "expired 3" ->
                 Forms.EIGHT_DIGITS.matcher(last).matches()
                         ? Optional.of(new CatalogName.ExpiredWal(system, Integer.parseInt(last)))

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.repository.catalog.log;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
@@ -28,7 +28,6 @@ import io.tidemark.pipeline.repository.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
-import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
 import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.pipeline.repository.stage.CheckWal;
@@ -157,27 +156,15 @@ public final class ArchivedLog {
                 .next();
     }
 
-    /**
-     * Returns the first and the last segment of each timeline, the lowest timeline first. Segments between them may be missing.
-     * If a timeline branches off within a segment, its span includes that segment.
-     */
-    public Mono<List<LogSpan>> spans() {
-        return spans(TimelineSpans.ALL);
-    }
 
-    /** @param isWanted asked for only if there is a {@code .partial} file. The copy of its WAL on an unwanted timeline does not replace it */
-    public Mono<List<LogSpan>> spans(Mono<Predicate<TimelineId>> isWanted) {
-        return new TimelineSpans(objects, index, system, size).all(isWanted);
-    }
 
-    /** Does the same from a listing, without a request. */
-    public List<LogSpan> spans(List<LogSpan> archived, StreamedWal streamed, List<TimelineHistory> histories) {
-        return new TimelineSpans(objects, index, system, size).extended(archived, streamed, histories);
-    }
 
-    /** Returns the spans of a segment's timeline and of the later ones. The WAL before that segment is not listed. */
-    public Mono<List<LogSpan>> spansFrom(WalSegmentName segment) {
-        return new TimelineSpans(objects, index, system, size).from(segment).all(TimelineSpans.ALL);
+
+
+
+    /** Lists the ends of the timelines; see {@link ListedWal#ends}. Blocks. */
+    public ListedWal listEnds(@Nullable WalSegmentName near) {
+        return ListedWal.ends(this, near);
     }
 
     public SealedObjects objects() {
@@ -282,6 +269,13 @@ public final class ArchivedLog {
 
     private static boolean isOneObjects(Throwable error) {
         return error instanceof KeysFailed || (Unreadable.isAboutOneObject(error) && !(error instanceof ObjectMissing));
+    }
+
+    /** Returns those of the {@link #unreadable} segments that the store does not deliver. */
+    public Map<WalSegmentName, String> refused() {
+        Map<WalSegmentName, String> reasons = unreadable();
+        reasons.keySet().removeIf(segment -> !Unreadable.isRefused(requireNonNull(unreadable.get(segment))));
+        return reasons;
     }
 
     /** Returns the segments that searches have skipped because their objects cannot be read, with the reasons. */
@@ -389,7 +383,7 @@ public final class ArchivedLog {
                     inspector));
             return Buffers.drained(segments.content(segment, size).transform(check::apply))
                     .then(check.report())
-                    .map(report -> inspector.facts(report.badRecords()));
+                    .map(inspector::facts);
         });
     }
 

@@ -44,7 +44,7 @@ public record ArchiverIndex(SystemIdentifier system, WalSegmentSize size) {
                 .runs(size, LogSpan.Order.OLDEST_FIRST)
                 .map(run -> ObjectNames.runPrefix(system, run.first()))
                 .toList();
-        ListedWal wal = await(ListedWal.of(objects, directories, new StreamedWal()));
+        ListedWal wal = await(ListedWal.of(objects.store(), directories, new StreamedWal()));
         wal.segments().leaveOut(size);
         return new IndexKeeper(new ArchivedLog(objects, new StoredSegments(objects, system), size, wal))
                 .update(wal.segments().spans(size), Integer.MAX_VALUE);

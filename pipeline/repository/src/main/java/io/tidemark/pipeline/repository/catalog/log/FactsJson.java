@@ -7,6 +7,7 @@ import com.google.gson.JsonPrimitive;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.host.EnumWord;
+import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.postgres.wal.log.ChangedFiles;
@@ -72,6 +73,10 @@ final class FactsJson {
         add(json, "transactions", facts.transactions(), one -> numbers(List.of(one.xid(), one.records(), one.bytes())));
         if (!facts.changed().equals(ChangedFiles.UNKNOWN)) {
             json.add("changed", changed(facts.changed()));
+        }
+        Seam seam = facts.seam();
+        if (seam != null) {
+            json.add("seam", SeamJson.write(seam));
         }
         add(json, "damage", facts.damage(), lsn -> new JsonPrimitive(lsn.toString()));
         add(json, "cut", facts.cut().stream().sorted().toList(), part -> new JsonPrimitive(EnumWord.of(part)));
@@ -140,7 +145,8 @@ final class FactsJson {
                             .map(one -> Lsn.parse(one.getAsString()))
                             .toList(),
                     cut(json),
-                    json.get("changed") instanceof JsonObject changed ? changed(changed) : ChangedFiles.UNKNOWN);
+                    json.get("changed") instanceof JsonObject changed ? changed(changed) : ChangedFiles.UNKNOWN,
+ json.get("seam") instanceof JsonObject seam ? SeamJson.read(seam) : null);
         } catch (IllegalArgumentException refused) {
             throw refused;
         } catch (RuntimeException refused) {

@@ -31,7 +31,7 @@ record KnownRun(LogSpan span, Map<WalSegmentName, IndexLine> segments, Predicate
             return index.listing(span.timeline(), listed)
                     .filter(wal -> wal.hasAny(span, size))
                     .flatMap(wal -> index.group(contents, LogIndex.group(run))
-                            .filter(group -> !(group.isWithout(question, size) && group.isCurrent(wal.versions())))
+                            .filter(group -> !(group.isCurrent(wal.versions()) && group.isWithout(question, size)))
                             .filter(group -> {
                                 RunLog known = group.run(run);
                                 return known == null

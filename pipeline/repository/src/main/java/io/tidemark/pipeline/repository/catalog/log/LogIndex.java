@@ -10,7 +10,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.repository.catalog.segments.PieceNames;
 import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
@@ -65,7 +65,7 @@ final class LogIndex {
     LogIndex(SealedObjects objects, SystemIdentifier system, @Nullable ListedWal listed) {
         this.system = system;
         this.listed = listed;
-        this.streamed = Flux.defer(new StreamedSegments(objects, system)::pieces)
+        this.streamed = Flux.defer(new PieceNames(objects.store(), system)::pieces)
                 .collect(StreamedWal::new, StreamedWal::add)
                 .onErrorReturn(AccessRefused.class, new StreamedWal())
                 .cache();
@@ -87,7 +87,7 @@ final class LogIndex {
                 ? Mono.just(listed)
                 : listings.computeIfAbsent(
                         ObjectNames.walPrefix(system, timeline) + directories,
-                        prefix -> streamed.flatMap(pieces -> ListedWal.of(objects, List.of(prefix), pieces))
+                        prefix -> streamed.flatMap(pieces -> ListedWal.of(objects.store(), List.of(prefix), pieces))
                                 .cache());
     }
 

@@ -6,16 +6,17 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.heads.LeavingNotice;
+import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,7 @@ public record Outlook(
             List<Inventory> systems,
             @Nullable LocalSystem local,
             Instant now,
-            Function<SystemIdentifier, BadRecordSearch> damagedRecords) {
+            Function<SystemIdentifier, ReplayStops> stops) {
         for (Inventory system : systems) {
             system.timelines();
             system.totals();
@@ -58,15 +59,15 @@ public record Outlook(
                         ? Production.of(lives.read(), local)
                         : lives.production(local);
         Rehearsals rehearsals = Rehearsals.ifAllowed(objects, now, production::isSubjectOf);
-        Optional<RecoveryReader> reader = production
+        Optional<WalView> reader = production
                 .among(systems)
-                .map(system -> new RecoveryReader(system, damagedRecords.apply(system.system())));
+                .map(system -> new WalView(system, stops.apply(system.system())));
         try {
             return new Outlook(
                     production,
                     systems,
-                    reader.map(RecoveryReader::window).orElse(null),
-                    reader.map(RecoveryReader::inUse).orElse(TimelinesInUse.NO_CHOICE),
+                    reader.map(WalView::window).orElse(null),
+                    reader.map(WalView::inUse).orElse(TimelinesInUse.NO_CHOICE),
                     null,
                     rehearsals,
                     null);
@@ -102,11 +103,15 @@ public record Outlook(
 
     /** Returns why a restore of the latest state would ask a person to choose; null if it would not. */
     public @Nullable String doubt() {
-        return production.isInDoubt()
-                ? production.warning().orElse(null)
-                : timelines.isUndecided()
-                        ? ParallelTimelines.summary(timelines.newest().orElseThrow(), timelines.parallel())
-                                + "; run `tidemark check`"
-                        : null;
+        Conflict conflict = window == null ? null : window.conflict();
+        if (production.isInDoubt()) {
+            return production.warning().orElse(null);
+        }
+        if (timelines.isUndecided()) {
+            return ParallelTimelines.summary(timelines.newest().orElseThrow(), timelines.parallel()) + "; run `tidemark check`";
+        }
+        return conflict == null || conflict.isDecided()
+                ? null
+                : "two servers have written timeline " + conflict.timeline().number() + "; run `tidemark check`";
     }
 }

@@ -4,9 +4,10 @@ import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.Systems;
-import io.tidemark.pipeline.repository.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
@@ -14,6 +15,8 @@ import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.log.ListedWal;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.sinks.StoredObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,13 +61,16 @@ public final class RepeatedLook {
     private boolean hasNotice;
     private long records;
     private List<Inventory> systems = List.of();
-    private final Map<SystemIdentifier, WalTail> tails = new HashMap<>();
-    private final Map<SystemIdentifier, BadRecordSearch> damagedRecords = new HashMap<>();
+    private final Map<SystemIdentifier, Tail> tails = new HashMap<>();
+    private final Map<SystemIdentifier, ReplayStops> stops = new HashMap<>();
     private Instant searchedAnew = Instant.MIN;
     private Instant newestObject = Instant.MAX;
     private @Nullable LocalSystem lastLocal;
     private @Nullable SystemIdentifier production;
     private @Nullable Outlook last;
+
+    /** The WAL that has come since the last listing of everything. */
+    private record Tail(ListedWal wal, WalSegmentSize size) {}
 
     /** Returns the last answer if the repository is large and the answer is recent. It is for a caller that knows of nothing new. */
     public Optional<Outlook> recent(Instant now) {
@@ -97,16 +103,20 @@ public final class RepeatedLook {
                 || !now.isBefore(listed.plus(
                         before == null || !before.missing().isEmpty() ? EVERYTHING_AFTER_A_GAP : EVERYTHING))
                 || allRecords && records != records(repository, now)
-                || tails.values().stream().anyMatch(tail -> tail.segments() > LONGEST_TAIL)) {
+                || tails.values().stream().anyMatch(tail -> tail.wal().count(tail.size()) > LONGEST_TAIL)) {
             return listEverything(repository, local, now);
         }
         boolean grown = false;
         for (Inventory system : isSmall ? List.<Inventory>of() : systems) {
             if (!system.isEmpty()
                     && (allRecords || before == null || before.production().is(system.system()))) {
-                WalTail tail = WalTail.of(repository.objects(), system);
-                WalTail earlier = tails.put(system.system(), tail);
-                grown |= earlier == null || earlier.digest() != tail.digest();
+                WalSegmentSize size = system.segmentSize();
+                if (size == null) {
+                    return listEverything(repository, local, now);
+                }
+                ListedWal wal = WalEnds.tail(repository.store(), system, size);
+                Tail earlier = tails.put(system.system(), new Tail(wal, size));
+                grown |= earlier == null || !earlier.wal().isSameAs(wal, size);
             }
         }
         if (before != null && !grown && isSame(local) && before.isExamined()) {
@@ -132,7 +142,7 @@ public final class RepeatedLook {
         // Somebody may have replaced a segment by an object with an older date.
         if (now.isBefore(searchedAnew) || !now.isBefore(searchedAnew.plus(EVERYTHING))) {
             searchedAnew = now;
-            damagedRecords.values().forEach(BadRecordSearch::searchAgain);
+            stops.values().forEach(ReplayStops::searchAgain);
         }
         Map<String, Long> seen = new HashMap<>();
         AtomicLong count = new AtomicLong();
@@ -146,7 +156,7 @@ public final class RepeatedLook {
                     if (object.modified().isAfter(newestObject)) {
                         Optional.ofNullable(ObjectNames.archivedSegment(object.name()))
                                 .ifPresent(segment ->
-                                        damagedRecords.values().forEach(search -> search.searchAgain(segment)));
+                                        stops.values().forEach(search -> search.searchAgain(segment)));
                     }
                     digest.addAndGet(object.hashCode());
                     if (isRecord(object)) {
@@ -199,7 +209,7 @@ public final class RepeatedLook {
     private static boolean isRecord(StoredObject object) {
         String name = object.name().value();
         return name.endsWith(".history")
-                || Stream.of("/wal/", "/stream/", "/pack/", "/intent/", "/tde", "/rival/", "index/log/")
+                || Stream.of("/wal/", "/stream/", "/pack/", "/intent/", "/tde", "index/log/")
                         .noneMatch(name::contains);
     }
 
@@ -217,6 +227,7 @@ public final class RepeatedLook {
                 prefixes.addAll(List.of(
                         ObjectNames.history(system, TimelineId.of(newest + 1)).value(),
                         system + "/damage/",
+ObjectNames.rivalPrefix(system),
                         ObjectNames.abandonedPrefix(system),
                         ObjectNames.expiredWalPrefix(system),
                         ObjectNames.tombstonePrefix(system)));
@@ -241,7 +252,7 @@ public final class RepeatedLook {
     public List<Inventory> systems(Repository repository) {
         return systems.stream()
                 .map(system -> Optional.ofNullable(tails.get(system.system()))
-                        .map(tail -> tail.after(system, repository.objects()))
+                        .map(tail -> system.through(repository.objects(), tail.wal(), tail.size()))
                         .orElseGet(() -> system.through(repository.objects())))
                 .toList();
     }
@@ -252,7 +263,7 @@ public final class RepeatedLook {
                 systems(repository),
                 local,
                 now,
-                system -> damagedRecords.computeIfAbsent(system, first -> new BadRecordSearch()));
+                system -> stops.computeIfAbsent(system, first -> new ReplayStops()));
         Production found = outlook.production();
         production = found.current() == null ? null : found.current().system();
         lastLocal = local;

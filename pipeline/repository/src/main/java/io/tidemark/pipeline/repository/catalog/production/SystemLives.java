@@ -17,7 +17,7 @@ import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.LogFactsField;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.recovery.WalTimes;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
@@ -142,7 +142,7 @@ public final class SystemLives {
         if (size == null) {
             return life;
         }
-        SegmentRuns wal = RecoveryReader.wal(system, size, List.of());
+        SegmentRuns wal = new WalView(system).model(size).timelines().wal();
         WalTimes times = new WalTimes(system.log(size));
         // Try several segments, because the first may be corrupt.
         for (WalSegmentName segment : wal.names(size).limit(3).toList()) {

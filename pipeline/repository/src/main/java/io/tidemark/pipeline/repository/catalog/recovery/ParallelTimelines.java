@@ -65,7 +65,7 @@ public final class ParallelTimelines {
     }
 
     /** Returns the timelines that were in use beside a path, oldest first. Abandoned ones are left out. */
-    List<Parallel> beside(TimelinePath path) {
+    public List<Parallel> beside(TimelinePath path) {
         TimelineStart start = new TimelineStart(system.objects(), system.system(), timelines.size());
         List<Parallel> found = new ArrayList<>();
         for (TimelineId timeline : new TreeSet<>(timelines.forksFrom(path))) {
@@ -117,7 +117,7 @@ public final class ParallelTimelines {
     }
 
     /** Returns what shows that a timeline was in use after a time, beside the path. Empty if nothing does. */
-    Optional<String> useAfter(TimelinePath path, TimelineId timeline, Instant time) {
+    public Optional<String> useAfter(TimelinePath path, TimelineId timeline, Instant time) {
         return unarchived
                 .apply(timeline)
                 .filter(time::isBefore)

@@ -32,7 +32,7 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
      * @param leading those of them from which no WAL is missing up to the last one; at least that one
      * @param wal from the last backup on
      */
-    record Reach(List<Header> whole, List<Header> leading, WalReach wal) {}
+    public record Reach(List<Header> whole, List<Header> leading, WalReach wal) {}
 
     /** Returns the same model without what is corrupt. */
     public RecoveryModel without(KnownDamage damage) {
@@ -124,7 +124,7 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
     }
 
     /** Empty if no backup on the path can be restored. */
-    Optional<Reach> reach(TimelinePath path) {
+    public Optional<Reach> reach(TimelinePath path) {
         List<Header> whole = candidates(path).stream()
                 .filter(backup -> timelines.isWhole(backup, path))
                 .toList();

@@ -2,11 +2,14 @@ package io.tidemark.pipeline.repository.catalog.recovery;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
+import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param damagedObjects how many objects that restores need are remembered as corrupt or missing
  * @param replay the WAL from the newest backup on; null if there is no backup
  * @param unexamined how many segments were not asked for damaged records. Each of them may end the period
- * @param damagedRecords the segments after the oldest backup in which archiving has found one, and those of the next list
- * @param minimal the segments in which the server has changed to {@code wal_level = minimal}
+ * @param stops the stored segments after the oldest backup at which replay ends
+ * @param conflict the conflicting WAL that ends the period; null if there is none
  */
 public record RecoveryWindow(
         SystemIdentifier system,
@@ -39,8 +42,8 @@ public record RecoveryWindow(
         int damagedObjects,
         @Nullable WalReach replay,
         long unexamined,
-        List<WalSegmentName> damagedRecords,
-        List<WalSegmentName> minimal) {
+        SortedMap<WalSegmentName, ReplayStops.Stop> stops,
+ @Nullable Conflict conflict) {
     public RecoveryWindow {
         missing = List.copyOf(missing);
     }
@@ -74,8 +77,7 @@ public record RecoveryWindow(
                 damagedObjects,
                 replay,
                 unexamined,
-                damagedRecords,
-                minimal);
+                stops, conflict);
     }
 
     /** Returns the beginning of a period for a text with whole seconds. It is rounded up, so that a restore accepts it. */

@@ -60,7 +60,7 @@ public record WalTimes(ArchivedLog log) {
     }
 
     /** Returns when a segment ended, or else when it was archived. */
-    Optional<Instant> ended(WalSegmentName segment) {
+    public Optional<Instant> ended(WalSegmentName segment) {
         return facts(segment)
                 .flatMap(facts -> SegmentEnding.completeUntil(facts).or(() -> written(facts)));
     }
@@ -78,13 +78,13 @@ public record WalTimes(ArchivedLog log) {
         return inLastPieces(way, XactData.Commit.class::isInstance).or(() -> last(way, facts -> List.of()));
     }
 
-    Optional<Instant> lastCommitOrRestorePoint(List<LogSpan> way) {
+    public Optional<Instant> lastCommitOrRestorePoint(List<LogSpan> way) {
         return inLastPieces(way, data -> data instanceof XactData.Commit || data instanceof XlogData.RestorePoint)
                 .or(() -> last(way, LogFacts::restorePoints));
     }
 
     /** Returns the last commit before the branch point in the old timeline's segment, which recovery replays if the new timeline has no WAL. */
-    Optional<Instant> lastCommitOfParent(Timelines timelines, TimelinePath path) {
+    public Optional<Instant> lastCommitOfParent(Timelines timelines, TimelinePath path) {
         return timelines
                 .parentsCopy(path)
                 .flatMap(segment -> awaitOptional(Commits.latestBefore(

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.repository.stage.FactsFrame;
 import io.tidemark.pipeline.repository.stage.UnsealRange;
 import io.tidemark.pipeline.repository.stage.UnsealStage;
 import io.tidemark.pipeline.repository.stage.WitnessStage;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -99,7 +100,7 @@ public final class SealedReading {
     }
 
     private Flux<ByteBuf> unsealed(ObjectName name, List<SealingKey> known) {
-        return store.get(name).transform(decryption(name, known)::apply);
+        return get(name).transform(decryption(name, known)::apply);
     }
 
     private UnsealStage decryption(ObjectName name, List<SealingKey> known) {
@@ -148,7 +149,7 @@ public final class SealedReading {
         UnaryOperator<Flux<ByteBuf>> check = digests
                 ? file -> checkDigest(file, name, expand, accept)
                 : file -> checkSize(file, name, expand, accept);
-        return store.get(name)
+        return get(name)
                 .transform(decrypt::apply)
                 .transform(expand::apply)
                 .transform(check);
@@ -205,7 +206,7 @@ public final class SealedReading {
             Expand expand = expand(name, Long.MAX_VALUE);
             DigestStage digest = new DigestStage();
             UnsealStage unseal = new UnsealStage(known, context(name), cpu);
-            return store.get(name)
+            return get(name)
                     .transform(new WitnessStage(unseal, expand, digest, cpu)::apply)
                     .concatWith(Mono.zip(expand.facts(), digest.digest())
                             .doOnNext(both -> compared(name, both.getT1(), both.getT2(), expand))
@@ -226,7 +227,7 @@ public final class SealedReading {
         }
         int length = (int) Math.min(object.sizeBytes(), SealGeometry.SEGMENT_BYTES);
         int headerBytes = SealGeometry.HEADER_BYTES;
-        return collected(store.get(object.name(), ByteRange.of(0, length)), length)
+        return collected(get(object.name(), ByteRange.of(0, length)), length)
                 .flatMapMany(first -> Flux.range(0, known.size())
                         .transform(inTurn(
                                 i -> Buffers.drained(new UnsealRange(
@@ -261,7 +262,7 @@ public final class SealedReading {
 
     private Flux<ByteBuf> range(
             ObjectName name, ByteRange plain, long sealedLength, SealHeader header, List<SealingKey> known) {
-        return store.get(name, UnsealRange.sealedRange(plain, sealedLength))
+        return get(name, UnsealRange.sealedRange(plain, sealedLength))
                 .transform(new UnsealRange(known, context(name), header, plain, sealedLength, cpu)::apply);
     }
 
@@ -327,7 +328,7 @@ public final class SealedReading {
     private Mono<ByteBuffer> bytes(ObjectName name, ByteRange plain, long sealedLength) {
         ByteRange sealed = UnsealRange.sealedRange(plain, sealedLength);
         Flux<ByteBuf> content = sealed.offset() == SealGeometry.HEADER_BYTES
-                ? collected(store.get(name, ByteRange.of(0, sealed.end())), (int) sealed.end())
+                ? collected(get(name, ByteRange.of(0, sealed.end())), (int) sealed.end())
                         .flatMapMany(both -> unsealed(name, both, plain, sealedLength))
                 : content(name, plain, sealedLength);
         return collected(content, (int) plain.length());
@@ -347,8 +348,16 @@ public final class SealedReading {
      * Returns the header, which is the first 40 bytes. Fails with {@link AuthenticationFailed} if these bytes are no header.
      */
     public Mono<SealHeader> header(ObjectName name) {
-        return collected(store.get(name, ByteRange.of(0, SealGeometry.HEADER_BYTES)), SealGeometry.HEADER_BYTES)
+        return collected(get(name, ByteRange.of(0, SealGeometry.HEADER_BYTES)), SealGeometry.HEADER_BYTES)
                 .map(SealHeader::parse);
+    }
+
+    private Flux<ByteBuf> get(ObjectName name) {
+        return store.get(name).onErrorMap(AccessRefused.class, why -> Unreadable.refusal(name, why));
+    }
+
+    private Flux<ByteBuf> get(ObjectName name, ByteRange range) {
+        return store.get(name, range).onErrorMap(AccessRefused.class, why -> Unreadable.refusal(name, why));
     }
 
     /** Collects a source that is known to have exactly {@code length} bytes. */

@@ -57,14 +57,8 @@ public final class StoredSegments {
     }
 
     public StoredSegments(SealedObjects objects, SystemIdentifier system) {
-        this(objects, system, null);
-    }
-
-    /** @param names returns the object of a segment, which is not always the normal one if WAL was written twice */
-    public StoredSegments(
-            SealedObjects objects, SystemIdentifier system, @Nullable Function<WalSegmentName, ObjectName> names) {
-        this(objects, system, names, null, Shortcut.NONE);
-    }
+        this(objects, system, null, null, Shortcut.NONE);
+ }
 
     private StoredSegments(
             SealedObjects objects,
@@ -77,6 +71,11 @@ public final class StoredSegments {
         this.system = system;
         this.names = names;
         this.unfinished = unfinished;
+    }
+
+    /** @param chosen returns the object of a segment, which is not always the normal one if WAL was written twice */
+    public StoredSegments choosing(Function<WalSegmentName, ObjectName> chosen) {
+        return new StoredSegments(objects, system, chosen, unfinished, shortcut);
     }
 
     /** Returns a reader that takes the longest {@link Beginning} of a segment that is not archived. Zeros follow where that ends. */

@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -46,10 +45,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
     private static final int MOST_AT_ONCE = 32;
     private static final int ZEROS_AT_ONCE = 64 << 10;
 
-    /** So many names come with one request. */
-    private static final int FEW_PIECES = 1000;
-
-    private static final String DIGITS = "0123456789abcdef";
+    
 
     /**
      * What the pieces hold of one segment.
@@ -98,67 +94,18 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
         return ObjectNames.parse(name).map(StreamedSegments::pieceOf).orElse(null);
     }
 
-    /** Returns all pieces, by timeline and position. */
-    public Flux<StreamPiece> pieces() {
-        return objects.names(ObjectNames.streamPrefix(system)).mapNotNull(StreamedSegments::pieceOf);
-    }
 
-    /** Returns the pieces of a timeline that begin at a position or after it. */
-    public Flux<StreamPiece> pieces(TimelineId timeline, Lsn from) {
-        String prefix = ObjectNames.streamPrefix(system) + timeline + "/";
-        String after = prefix + from.hex16();
-        Flux<ObjectName> names = objects.store().listsFromAnyName()
-                ? objects.names(prefix, after)
-                : objects.names(prefix)
-                        .take(FEW_PIECES)
-                        .collectList()
-                        .flatMapMany(first -> first.size() < FEW_PIECES
-                                ? Flux.fromIterable(first)
-                                        .filter(name -> name.value().compareTo(after) > 0)
-                                : Flux.fromIterable(beginningsFrom(from))
-                                        .transform(inTurn(digits -> objects.names(prefix + digits), 1)));
-        return names.mapNotNull(StreamedSegments::pieceOf);
-    }
 
-    /**
-     * Returns the pieces from a segment on, with few requests however many pieces come before it. Where a listing cannot begin at any name, the
-     * result ends at the first segment without pieces, unless it begins at the timeline's segment 0.
-     */
-    public Flux<StreamPiece> piecesFrom(WalSegmentName first, WalSegmentSize size) {
-        if (objects.store().listsFromAnyName() || first.start(size).value() == 0) {
-            return pieces(first.timeline(), first.start(size));
-        }
-        return Flux.fromStream(() -> Stream.iterate(first, segment -> segment.next(size)))
-                .transform(inTurn(
-                        segment -> namesIn(segment, size)
-                                .mapNotNull(StreamedSegments::pieceOf)
-                                .collectList(),
-                        1))
-                .takeWhile(pieces -> !pieces.isEmpty())
-                .flatMapIterable(pieces -> pieces, 1);
-    }
 
-    /** Returns the first digits of all positions from this one on, in order: for 0e00 these are 0e, 0f, 1, 2 and so on up to f. */
-    private static List<String> beginningsFrom(Lsn from) {
-        String own = from.hex16().replaceFirst("0+$", "");
-        List<String> all = new ArrayList<>(List.of(own));
-        for (int at = own.length() - 1; at >= 0; at--) {
-            for (int digit = DIGITS.indexOf(own.charAt(at)) + 1; digit < DIGITS.length(); digit++) {
-                all.add(own.substring(0, at) + DIGITS.charAt(digit));
-            }
-        }
-        return all;
-    }
 
-    /** Returns the objects of one segment's pieces. On every store, the cost does not depend on the pieces of distant segments. */
-    public Flux<ObjectName> namesIn(WalSegmentName segment, WalSegmentSize size) {
-        int ownDigits = (Long.SIZE - Integer.numberOfTrailingZeros(size.bytes())) / 4;
-        return objects.names(ObjectNames.streamPrefix(system) + segment.timeline() + "/"
-                        + segment.start(size).hex16().substring(0, ownDigits))
-                .filter(name -> {
-                    StreamPiece piece = pieceOf(name);
-                    return piece != null && piece.segment(size).equals(segment);
-                });
+
+
+
+
+
+
+    public PieceNames names() {
+        return new PieceNames(objects.store(), system);
     }
 
     /** Returns the objects of the pieces whose segments pass a test. The test is made once for each segment. */
@@ -184,7 +131,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
 
     /** Emits the size of a segment, as the first piece says that can be read. Empty if there is none. */
     public Mono<WalSegmentSize> segmentSize() {
-        return pieces().transform(inTurn(
+        return names().pieces().transform(inTurn(
                         piece -> objects.facts(piece.objectName())
                                 .map(facts ->
                                         facts.segmentSize(piece.objectName().value()))
@@ -198,12 +145,12 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
      * WAL. So if nothing is stored of the new timeline yet, the parent's pieces stand for it, up to the branch point.
      */
     public Mono<Cover> cover(WalSegmentName segment, WalSegmentSize size) {
-        return cover(segment, size, one -> pieces(one.timeline(), one.start(size)));
+        return cover(segment, size, one -> names().pieces(one.timeline(), one.start(size)));
     }
 
     /** Does the same without looking for a {@link Cover#later} piece in other segments. */
     public Mono<Cover> coverWithin(WalSegmentName segment, WalSegmentSize size) {
-        return cover(segment, size, one -> namesIn(one, size).mapNotNull(StreamedSegments::pieceOf));
+        return cover(segment, size, one -> names().namesIn(one, size).mapNotNull(StreamedSegments::pieceOf));
     }
 
     private Mono<Cover> cover(
@@ -227,7 +174,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
         // piece.
         return StoredHistory.orNone(objects, system, segment.timeline())
                 .onErrorResume(
-                        Unreadable::isAboutOneObject, failure -> pieces().next().flatMap(any -> Mono.error(failure)))
+                        Unreadable::isAboutOneObject, failure -> names().pieces().next().flatMap(any -> Mono.error(failure)))
                 .flatMap(
                         history -> Mono.justOrEmpty(history.ancestors().stream().reduce((older, newer) -> newer)))
                 .filter(parent -> parent.end().isAfter(segment.start(size))

@@ -30,6 +30,7 @@ public final class SegmentRuns {
     private final Map<WalSegmentName, Lsn> unfinished = new HashMap<>();
 
     private final NavigableSet<WalSegmentName> broken = new TreeSet<>();
+    private final NavigableSet<WalSegmentName> breaks = new TreeSet<>();
 
     /** @param storedBytes the size of all objects together */
     public record Run(WalSegmentName first, WalSegmentName last, long storedBytes) {
@@ -64,6 +65,7 @@ public final class SegmentRuns {
         copy.byFirst.putAll(byFirst);
         copy.unfinished.putAll(unfinished);
         copy.broken.addAll(broken);
+ copy.breaks.addAll(breaks);
         return copy;
     }
 
@@ -119,7 +121,7 @@ public final class SegmentRuns {
         return Collections.unmodifiableMap(unfinished);
     }
 
-    /** Notes a segment that is not in the set, although streamed pieces or a {@code .partial} file prove that it was written. */
+    /** Notes a segment that is not in the set, although it is known to have been written. */
     public void addBroken(WalSegmentName segment) {
         remove(segment);
         unfinished.remove(segment);
@@ -128,6 +130,23 @@ public final class SegmentRuns {
 
     public NavigableSet<WalSegmentName> broken() {
         return Collections.unmodifiableNavigableSet(broken);
+    }
+
+    /** Notes that a segment does not continue the one before it. A recovery can begin in it, but none gets into it. */
+    public void addBreak(WalSegmentName segment) {
+        breaks.add(segment);
+    }
+
+    public NavigableSet<WalSegmentName> breaks() {
+        return Collections.unmodifiableNavigableSet(breaks);
+    }
+
+    /** Removes a segment and all later ones of its timeline. */
+    public void removeFrom(WalSegmentName segment) {
+        remove(segment);
+        WalSegmentName end = new WalSegmentName(segment.timeline(), -1, -1);
+        byFirst.subMap(segment, end).clear();
+        broken.subSet(segment, end).clear();
     }
 
     /** Returns the longest spans without a gap of all timelines, ascending. */
@@ -221,7 +240,7 @@ public final class SegmentRuns {
                 .toList();
     }
 
-    /** Returns the longest spans without a gap of a timeline, ascending. */
+    /** Returns the longest spans without a missing segment of a timeline, ascending. They may have breaks. */
     public List<LogSpan> spans(TimelineId timeline, WalSegmentSize size) {
         List<LogSpan> spans = new ArrayList<>();
         for (Run run : of(timeline).values()) {

@@ -84,6 +84,16 @@ public final class StreamedWal {
         return ranges.values().stream().flatMap(own -> own.values().stream()).max(Comparator.naturalOrder());
     }
 
+    /** Does the same for one timeline; 0/0 if it has no pieces. */
+    public Lsn end(TimelineId timeline) {
+        NavigableMap<Lsn, Lsn> own = ranges.get(timeline);
+        return own == null ? Lsn.INVALID : own.lastEntry().getValue();
+    }
+
+    public boolean isSameAs(StreamedWal other) {
+        return ranges.equals(other.ranges);
+    }
+
     /** Whether something is missing between the pieces of a timeline. */
     public boolean hasHoles() {
         return ranges.values().stream().anyMatch(own -> own.size() > 1);

@@ -138,9 +138,30 @@ public final class Timelines {
         return from.isBefore(to) ? LogSpan.between(path.stored(stored, size), from, to, size) : List.of();
     }
 
-    /** Returns the spans without a gap of a timeline, ascending. */
+    /** Returns the spans without a gap or a break of a timeline, ascending. */
     public List<LogSpan> runs(TimelineId timeline) {
-        return wal.spans(timeline, size);
+        List<LogSpan> runs = new ArrayList<>();
+        for (LogSpan span : wal.spans(timeline, size)) {
+            WalSegmentName first = span.first();
+            for (WalSegmentName next : wal.breaks().subSet(first, /* fromInclusive= */ false, span.last(), /* toInclusive= */ true)) {
+                runs.add(new LogSpan(first, next.previous(size)));
+                first = next;
+            }
+            runs.add(new LogSpan(first, span.last()));
+        }
+        return runs;
+    }
+
+    /** Returns the segment that recovery reads before this one, which may belong to an earlier timeline. */
+    public WalSegmentName before(WalSegmentName segment) {
+        return path(segment.timeline())
+                .map(path -> path.segmentAt(segment.start(size).plus(-1), size))
+                .orElseGet(() -> segment.previous(size));
+    }
+
+    /** Returns the histories of all known timelines. */
+    public List<TimelineHistory> histories() {
+        return known.values().stream().map(StoredHistory::history).toList();
     }
 
     /** Whether no WAL is missing on the path between a backup's redo position and another position. */
@@ -163,7 +184,8 @@ public final class Timelines {
                 .toList();
     }
 
-    private Lsn endOf(LogSpan span) {
+    /** Returns where the WAL of a span ends, whose last segment may be unfinished. */
+    public Lsn endOf(LogSpan span) {
         return wal.unfinishedEnd(span.last()).orElseGet(() -> span.last().end(size));
     }
 

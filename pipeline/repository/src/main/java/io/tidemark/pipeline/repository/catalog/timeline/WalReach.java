@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ public record WalReach(
     /** More gaps are not named, because nobody would read them all. */
     private static final int MAX_GAPS = 20;
 
-    /** Missing segments in a row. */
+    /** Missing segments in a row, or one segment that does not continue the one before it. */
     public record Gap(WalSegmentName first, WalSegmentName last) {
         @Override
         public String toString() {
@@ -67,29 +68,52 @@ public record WalReach(
     /** Follows the path from run to run. */
     public static WalReach along(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
         WalReach reach = unbroken(path, path.segmentAt(from, size), size, wal);
-        List<Gap> gaps = new ArrayList<>();
-        WalReach before = reach;
-        while (gaps.size() < MAX_GAPS) {
+        List<Gap> gaps = reach.gapsAfter(path, size, wal, MAX_GAPS);
+        return new WalReach(reach.first, reach.through, reach.segments, reach.storedBytes, gaps, reach.streamedEnd);
+    }
+
+    /** Returns all gaps of a path after a position, each with one span for each of its timelines. A break is the segment after it. */
+    public static List<LogSpan> allGaps(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
+        List<LogSpan> spans = new ArrayList<>();
+        for (Gap gap : unbroken(path, path.segmentAt(from, size), size, wal).gapsAfter(path, size, wal, Integer.MAX_VALUE)) {
+            for (Lsn at = gap.first.start(size); at.isBefore(gap.last.end(size)); ) {
+                WalSegmentName first = path.segmentAt(at, size);
+                WalSegmentName last = lastRead(path, gap.last.withTimeline(first.timeline()), size);
+                spans.add(new LogSpan(first, last));
+                at = last.end(size);
+            }
+        }
+        return spans;
+    }
+
+    private List<Gap> gapsAfter(TimelinePath path, WalSegmentSize size, SegmentRuns wal, int most) {
+        List<Gap> found = new ArrayList<>();
+        WalReach before = this;
+        while (found.size() < most) {
             WalSegmentName missing = path.segmentAt(before.end(size), size);
-            Optional<WalSegmentName> next = next(path, missing, size, wal);
-            if (next.isEmpty()) {
-                // A history file proves that all segments before the beginning of its timeline were written. Streamed
-                // pieces prove it for their own segment.
-                Lsn written = path.legs().get(path.legs().size() - 1).begin().alignedDown(size.bytes());
-                for (WalSegmentName broken : wal.broken()) {
-                    if (path.segmentAt(broken.start(size), size).equals(broken) && written.isBefore(broken.end(size))) {
-                        written = broken.end(size);
-                    }
-                }
-                if (before.end(size).isBefore(written)) {
-                    gaps.add(new Gap(missing, path.segmentAt(written.plus(-1), size)));
-                }
+            WalSegmentName next = next(path, missing, size, wal).orElse(null);
+            Lsn end = next == null ? written(path, size, wal) : next.start(size);
+            if (missing.equals(next)) {
+                found.add(new Gap(missing, missing));
+            } else if (before.end(size).isBefore(end)) {
+                found.add(new Gap(missing, path.segmentAt(end.plus(-1), size)));
+            }
+            if (next == null) {
                 break;
             }
-            gaps.add(new Gap(missing, path.segmentAt(next.get().start(size).plus(-1), size)));
-            before = unbroken(path, next.get(), size, wal);
+            before = unbroken(path, next, size, wal);
         }
-        return new WalReach(reach.first, reach.through, reach.segments, reach.storedBytes, gaps, reach.streamedEnd);
+        return found;
+    }
+
+    /** Returns up to where segments were written for certain. A history file proves that for all before the beginning of its timeline. */
+    private static Lsn written(TimelinePath path, WalSegmentSize size, SegmentRuns wal) {
+        return wal.broken().stream()
+                .filter(broken -> path.segmentAt(broken.start(size), size).equals(broken))
+                .map(broken -> broken.end(size))
+                .reduce(
+                        path.legs().get(path.legs().size() - 1).begin().alignedDown(size.bytes()),
+                        BinaryOperator.maxBy(Lsn::compareTo));
     }
 
     /** Returns the WAL from a segment to the first gap, and does not look for later gaps. */
@@ -97,9 +121,12 @@ public record WalReach(
         WalSegmentName through = null;
         long segments = 0;
         long bytes = 0;
-        for (WalSegmentName at = first; wal.contains(at); at = path.segmentAt(through.end(size), size)) {
+        for (WalSegmentName at = first;
+                wal.contains(at) && (through == null || !wal.breaks().contains(at));
+                at = path.segmentAt(through.end(size), size)) {
             SegmentRuns.Run run = wal.runOf(at).orElseThrow();
-            through = lastRead(path, run.last(), size);
+            WalSegmentName anew = wal.breaks().higher(at);
+            through = lastRead(path, anew != null && anew.compareTo(run.last()) <= 0 ? anew.previous(size) : run.last(), size);
             SegmentRuns.Run read = run.part(at, through);
             segments += read.count();
             bytes += read.storedBytes();
@@ -119,34 +146,7 @@ public record WalReach(
         return unbroken(path, path.segmentAt(backup.redo(), size), size, wal).end(size);
     }
 
-    /**
-     * Returns the missing segments on a path: those that are lost, those that have expired between stored ones, and those at the switches.
-     *
-     * @param stored the first and the last stored segment of each timeline on the path, the oldest first
-     * @param searched the parts of {@code stored} that are searched; all switches are searched in any case
-     * @param lost the gaps within all timelines that no expiry has made
-     */
-    public static List<LogSpan> missing(
-            TimelinePath path,
-            List<LogSpan> stored,
-            List<LogSpan> searched,
-            List<LogSpan> lost,
-            ExpiredWal expired,
-            WalSegmentSize size) {
-        List<LogSpan> gaps = new ArrayList<>();
-        for (LogSpan span : searched) {
-            lost.stream().filter(gap -> span.contains(gap.first())).forEach(gaps::add);
-            expired.ranges().stream()
-                    .filter(range -> range.isRemoved()
-                            && span.first().compareTo(range.first()) < 0
-                            && range.last().compareTo(span.last()) < 0)
-                    .forEach(range -> gaps.add(new LogSpan(range.first(), range.last())));
-        }
-        for (int i = 1; i < stored.size(); i++) {
-            gaps.addAll(between(path, stored.get(i - 1).last(), stored.get(i).first(), size));
-        }
-        return gaps;
-    }
+
 
     /** Returns the parts of a gap within one timeline that no expiry has removed on purpose, ascending. */
     public static List<LogSpan> lost(LogSpan gap, ExpiredWal expired, WalSegmentSize size) {
@@ -168,21 +168,7 @@ public record WalReach(
         return lost;
     }
 
-    /** Returns the segments that recovery needs between two stored ones on a path, with one span for each timeline. */
-    private static List<LogSpan> between(
-            TimelinePath path, WalSegmentName before, WalSegmentName after, WalSegmentSize size) {
-        // An old timeline's file for the segment of a switch does not replace that of the new timeline.
-        Lsn from = path.segmentAt(before.start(size), size).equals(before) ? before.end(size) : before.start(size);
-        List<LogSpan> spans = new ArrayList<>();
-        while (from.isBefore(after.start(size))) {
-            WalSegmentName first = path.segmentAt(from, size);
-            WalSegmentName last =
-                    lastRead(path, after.withTimeline(first.timeline()).previous(size), size);
-            spans.add(new LogSpan(first, last));
-            from = last.end(size);
-        }
-        return spans;
-    }
+
 
     /** Returns this segment, or the last one before the path leaves its timeline. From the segment of a switch on, the newer timeline's file is read. */
     private static WalSegmentName lastRead(TimelinePath path, WalSegmentName last, WalSegmentSize size) {

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -90,7 +91,7 @@ final class ArchivedLogTest {
         assertThat(search(span, LogSpan.Order.NEWEST_FIRST, LogQuestion.ANYTHING))
                 .containsExactly(4, 2, 1);
         assertThat(search(span, LogSpan.Order.NEWEST_FIRST, facts -> false)).isEmpty();
-        assertThat(archive.log().spans().block())
+        assertThat(new WalEnds(archive.log()).spans(null))
                 .containsExactly(new LogSpan(FIRST, WalSegmentName.parse("000000010000000000000004")));
     }
 

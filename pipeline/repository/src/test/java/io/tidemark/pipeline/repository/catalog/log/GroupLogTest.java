@@ -70,7 +70,7 @@ final class GroupLogTest {
                             List.of(),
                             List.of(),
                             Set.of(),
-                            ChangedFiles.UNKNOWN),
+                            ChangedFiles.UNKNOWN, null),
                     0));
         }
         return runs;

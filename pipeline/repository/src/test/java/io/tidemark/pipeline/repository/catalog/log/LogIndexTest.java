@@ -11,6 +11,7 @@ import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Mono;
 
 /** The index of a log whose directories have four segments of 1 GiB each. */
 @Tag("slow")
@@ -122,7 +124,7 @@ final class LogIndexTest {
     private Answer search(LogSpan.Order order) {
         var unused = store.taken();
         ArchivedLog log = log();
-        List<WalSegmentName> found = log.spans()
+        List<WalSegmentName> found = Mono.just(new WalEnds(log).spans(null))
                 .flatMapMany(spans -> log.search(spans, order, DRILL))
                 .map(SegmentLog::segment)
                 .collectList()
@@ -167,7 +169,7 @@ final class LogIndexTest {
                             List.of(),
                             List.of(),
                             Set.of(),
-                            ChangedFiles.UNKNOWN));
+                            ChangedFiles.UNKNOWN, null));
         }
     }
 

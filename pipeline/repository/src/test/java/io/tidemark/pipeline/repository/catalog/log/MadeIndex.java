@@ -124,7 +124,7 @@ public final class MadeIndex {
                 largest,
                 List.of(),
                 Set.of(),
-                ChangedFiles.UNKNOWN);
+                ChangedFiles.UNKNOWN, null);
     }
 
     /** Stores a real segment, full to its end. */

@@ -7,9 +7,11 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
+import io.tidemark.pipeline.repository.catalog.log.ListedWal;
 import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.repository.catalog.testing.Wal;
+import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.testing.cloud.CountingBucket;
 import java.util.List;
@@ -55,10 +57,10 @@ final class WalTailTest {
         bucket.names.remove(piece(53, 0));
         IntStream.range(PIECES_A_SEGMENT, 53 * PIECES_A_SEGMENT)
                 .forEach(at -> bucket.names.add(piece(at / PIECES_A_SEGMENT, at % PIECES_A_SEGMENT)));
-        WalTail tail = WalTail.of(repository.objects(bucket.store()), listed);
+        ListedWal tail = WalEnds.tail(bucket.store(), listed, Wal.SIZE);
 
         assertThat(bucket.requests.get()).isLessThanOrEqualTo(8);
-        assertThat(tail.archived().contains(Wal.segment(1, 51))).isTrue();
+        assertThat(tail.segments().contains(Wal.segment(1, 51))).isTrue();
         for (int segment : List.of(7, 52)) {
             assertThat(tail.streamed().endIn(Wal.segment(1, segment), Wal.SIZE))
                     .isEqualTo(Wal.segment(1, segment).end(Wal.SIZE));

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.repository.catalog.testing.Wal;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.sinks.ObjectName;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -81,7 +82,7 @@ final class PartialWindowTest {
     }
 
     private RecoveryWindow window() {
-        return new RecoveryReader(new Inventory(repository.objects(), Backups.SYSTEM)).window();
+        return new WalView(new Inventory(repository.objects(), Backups.SYSTEM)).window();
     }
 
     /** Of a repository with more than a thousand objects, the daemon lists only the end of the WAL. */

@@ -1,9 +1,8 @@
-package io.tidemark.pipeline.archive.standby;
+package io.tidemark.pipeline.repository.catalog.view;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -11,15 +10,14 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
-import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalPageHeader;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
-import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.log.ListedWal;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.segments.PartialSegments;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
@@ -34,15 +32,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for commits after a standby's position in one repository. The names of objects say how far the WAL reaches, and need no key. WAL that
+ * Looks for commits after a position, such as a standby's, in one repository. The names of objects say how far the WAL reaches, and need no key. WAL that
  * cannot be read may have commits. A prepared transaction counts as one. For one search, on a thread that may wait.
  */
-public final class MissingCommits {
-    private final String repository;
+public final class CommitsAfter {
+    
     private final SystemIdentifier system;
     private final WalSegmentSize size;
     private final Lsn position;
@@ -55,37 +52,25 @@ public final class MissingCommits {
     private @Nullable Instant latest;
 
     /** @param segmentsToCount how many segments are read from the first commit on */
-    public MissingCommits(
-            String repository, SystemIdentifier system, WalSegmentSize size, Lsn position, int segmentsToCount) {
-        this.repository = "repository \"" + repository + "\"";
+    public CommitsAfter(
+            SystemIdentifier system, WalSegmentSize size, Lsn position, int segmentsToCount) {
+        
         this.system = system;
         this.size = size;
         this.position = position;
         this.segmentsToCount = segmentsToCount;
     }
 
-    /** Returns whether there is later WAL. Pieces are listed first, because they are deleted when their segment has been archived. */
+    /** Returns whether there is later WAL.  */
     public boolean list(ObjectStore store, TimelinePath path) {
         for (TimelinePath.Leg leg : path.legs()) {
             Lsn left = requireNonNullElse(leg.end(), LogSpan.END);
             if (!left.isAfter(position)) {
                 continue;
             }
-            WalSegmentName first = WalSegmentName.of(leg.timeline(), position, size);
-            String pieces = ObjectNames.streamPrefix(system) + leg.timeline() + "/";
-            Lsn streamed = await(store.list(pieces, pieces + first.start(size).hex16())
-                    .mapNotNull(object -> StreamedSegments.pieceOf(object.name()))
-                    .map(piece -> piece.end())
-                    .reduce(position, BinaryOperator.maxBy(Lsn::compareTo)));
-            Lsn end = await(store.list(
-                            ObjectNames.walPrefix(system, leg.timeline()), ObjectNames.runPrefix(system, first))
-                    .mapNotNull(object -> ObjectNames.parse(object.name()).orElse(null))
-                    .filter(name -> name.isArchivedSegment() || name.mayBePartial())
-                    .map(name -> requireNonNull(name.walSegment()))
-                    .filter(name -> name.fits(size))
-                    .map(name -> name.end(size))
-                    .reduce(streamed, BinaryOperator.maxBy(Lsn::compareTo)));
-            streamedEnds.put(leg.timeline(), streamed);
+            ListedWal listed = ListedWal.from(store, system, WalSegmentName.of(leg.timeline(), position, size), size);
+            Lsn end = listed.end(leg.timeline(), size);
+            streamedEnds.put(leg.timeline(), Collections.max(List.of(position, listed.streamed().end(leg.timeline()))));
             if (end.isAfter(position)) {
                 reach = Collections.min(List.of(end, left));
                 ends.put(leg.timeline(), reach);
@@ -95,7 +80,7 @@ public final class MissingCommits {
     }
 
     /** Reads the listed WAL. Empty if it has no commit. Fails if a part of it is missing or cannot be read. */
-    public Optional<Lack> read(SealedObjects objects, TimelinePath path) {
+    public Optional<Found> read(SealedObjects objects, TimelinePath path) {
         Lsn from = position;
         for (Map.Entry<TimelineId, Lsn> leg : ends.entrySet()) {
             Lsn to = usableEnd(objects, leg.getKey(), leg.getValue());
@@ -110,15 +95,14 @@ public final class MissingCommits {
             }
             from = Collections.max(List.of(from, to));
         }
-        return count == 0
-                ? Optional.empty()
-                : Optional.of(new Lack(
-                        repository + " has " + (isCountComplete ? "" : "at least ") + count
-                                + (count == 1 ? " commit" : " commits") + " after " + position
-                                + (latest == null || !isCountComplete ? "" : ", up to " + latest),
-                        reach,
-                        latest));
+        return count == 0 ? Optional.empty() : Optional.of(new Found(count, isCountComplete, latest));
     }
+
+    /**
+     * @param isComplete false if there may be more
+     * @param latest the time of the last commit that was read; null if none has one
+     */
+    public record Found(long count, boolean isComplete, @Nullable Instant latest) {}
 
     /** The name of a {@code .partial} file does not say where its WAL ends. It counts up to the last branch point, which needs no key of pg_tde. */
     private Lsn usableEnd(SealedObjects objects, TimelineId timeline, Lsn listed) {
@@ -135,12 +119,13 @@ public final class MissingCommits {
                 streamedEnds.getOrDefault(timeline, position)));
     }
 
-    /** Returns the lack for a search that has failed, with the WAL that it has listed so far. May be called from any thread. */
-    public Lack after(Throwable failure) {
-        String what = reach.isValid()
-                ? " has WAL from " + position + " to " + reach + ", which cannot be read: "
-                : " cannot be read: ";
-        return new Lack(repository + what + SystemWords.of(failure), reach, null);
+    public Lsn position() {
+        return position;
+    }
+
+    /** Returns up to where WAL was listed so far; 0/0 if there is none after the position. May be called from any thread. */
+    public Lsn reach() {
+        return reach;
     }
 
     /** The WAL of one timeline between two positions. */

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.repository.catalog.testing.Wal;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +26,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The period to which a repository can restore a cluster, as monitoring shows it. */
-final class RecoveryReaderTest {
+final class RecoveryWindowTest {
     private static final Instant FIRST = Instant.parse("2026-11-20T02:00:00Z");
     private static final Instant SECOND = Instant.parse("2026-11-27T02:00:00Z");
     private static final Instant LATER = Instant.parse("2026-11-28T09:30:00Z");
@@ -53,7 +54,7 @@ final class RecoveryReaderTest {
     }
 
     private RecoveryWindow span() {
-        return new RecoveryReader(new Inventory(repository.objects(), Backups.SYSTEM)).window();
+        return new WalView(new Inventory(repository.objects(), Backups.SYSTEM)).window();
     }
 
     @Test
@@ -166,7 +167,7 @@ final class RecoveryReaderTest {
                 List.of(),
                 List.of(segment.start(Wal.SIZE).plus(4096)),
                 Set.of(),
-                ChangedFiles.NONE);
+                ChangedFiles.NONE, null);
         repository.put(
                 ObjectNames.segment(Backups.SYSTEM, segment),
                 new byte[] {1, 2, 3},

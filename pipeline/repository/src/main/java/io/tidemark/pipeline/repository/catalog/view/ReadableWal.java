@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.partial;
+package io.tidemark.pipeline.repository.catalog.view;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
@@ -13,9 +13,12 @@ import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.PartialSegments;
-import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,10 +27,10 @@ import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
 
 /**
- * Adds the segments that {@code .partial} files stand for to the WAL that a recovery can read. Such a file counts only after it was read, and it is read
+ * Adds the segments that streamed pieces and {@code .partial} files stand for to the WAL that a recovery can read. A {@code .partial} file counts only after it was read, and it is read
  * only if it has the last WAL of a timeline. So the failovers of the past cost no request. One use.
  */
-public final class PartialWal {
+public final class ReadableWal {
     private final Inventory system;
     private final Timelines timelines;
     private final SegmentRuns wal;
@@ -37,36 +40,55 @@ public final class PartialWal {
     private final SortedMap<WalSegmentName, RuntimeException> unread = new TreeMap<>();
 
     /** @param isDoubtful whether a segment is in the WAL only by a name that a partial one may have too */
-    private PartialWal(Inventory system, Timelines timelines, Predicate<WalSegmentName> isDoubtful) {
+    private ReadableWal(Inventory system, Timelines timelines, Predicate<WalSegmentName> isDoubtful) {
         this.system = system;
         this.timelines = timelines;
         this.wal = timelines.wal();
         this.size = timelines.size();
         this.isDoubtful = isDoubtful;
-        this.histories = timelines.newestFirst().stream()
-                .flatMap(timeline -> timelines.known(timeline).stream())
-                .map(StoredHistory::history)
-                .toList();
+        this.histories = new ArrayList<>(timelines.histories());
+ Collections.reverse(histories);
     }
 
     /**
      * Adds the segments, and returns why some could not be read. Those are gaps. But one that lacks only a key of pg_tde counts up to its branch point, as a
      * complete segment counts by its name.
      *
-     * @param timelines with all other WAL, also the streamed one. Its segments are changed
+     * @param timelines with all complete segments, because any later one turns an unfinished segment into a gap. Its segments are changed
+     * @param stored the history files in the repository. The timelines may know more, from a cluster that a restore replaces
      * @param isNamed whether the user wants a timeline to its own end, although a newer one goes on from there
      */
     public static SortedMap<WalSegmentName, RuntimeException> addTo(
-            Timelines timelines, Inventory system, Predicate<TimelineId> isNamed) {
-        return new PartialWal(system, timelines, any -> false).add(isNamed);
+            Timelines timelines, Inventory system, List<TimelineHistory> stored, Predicate<TimelineId> isNamed) {
+        return new ReadableWal(system, timelines, any -> false).add(stored, isNamed);
     }
 
     /** Does the same for the WAL of a listing, in which each segment that pg_tde still encrypts counts as complete. */
-    public static void addToListed(Timelines timelines, Inventory system) {
-        new PartialWal(system, timelines, system.mayBePartial()::contains).add(any -> false);
+    static void addToListed(Timelines timelines, Inventory system) {
+        new ReadableWal(system, timelines, system.mayBePartial()::contains).add(timelines.histories(), any -> false);
     }
 
-    private SortedMap<WalSegmentName, RuntimeException> add(Predicate<TimelineId> isNamed) {
+    /**
+     * Returns a span for each timeline with WAL in any form, the lowest timeline first. Segments in it may be missing. A segment that cannot be used
+     * is included, so that a search reports it. A streamed one is not if a later timeline has all of its WAL too.
+     */
+    static List<LogSpan> extents(Timelines readable, StreamedWal streamed) {
+        SegmentRuns all = readable.wal().copy();
+        WalSegmentSize size = readable.size();
+        readable.wal().broken().forEach(segment -> all.add(segment, 0));
+        readable.wal().unfinished().forEach((segment, end) -> {
+            if (streamed.endIn(segment, size).equals(end)
+                    && readable.histories().stream()
+                            .flatMap(history -> history.endOf(segment.timeline()).stream())
+                            .anyMatch(left -> !left.isBefore(end) && left.isBefore(segment.end(size)))) {
+                all.remove(segment);
+            }
+        });
+        return all.timelines().stream().flatMap(timeline -> all.extent(timeline).stream()).toList();
+    }
+
+    private SortedMap<WalSegmentName, RuntimeException> add(List<TimelineHistory> stored, Predicate<TimelineId> isNamed) {
+        system.streamed().addTo(wal, size, system.normalSegments()::contains, stored, histories);
         SegmentRuns candidates = system.mayBePartial().copy();
         candidates.leaveOut(size);
         for (TimelineHistory history : histories) {

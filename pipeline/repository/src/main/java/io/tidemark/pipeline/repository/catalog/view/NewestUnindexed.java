@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.recovery;
+package io.tidemark.pipeline.repository.catalog.view;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;

@@ -1,0 +1,41 @@
+package io.tidemark.pipeline.repository.catalog.holdings;
+
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
+import io.tidemark.pipeline.repository.catalog.text.JsonFields;
+import io.tidemark.pipeline.repository.catalog.text.JsonLines;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A person's decision which branch of one timeline's conflicting WAL is production.
+ *
+ * @param covered the file of each conflicting object that existed then, so a file with two of them occurs twice. A further object opens the conflict again
+ */
+public record KeptBranch(int number, BranchName branch, List<String> covered) {
+
+    public KeptBranch {
+        covered = List.copyOf(covered);
+    }
+
+    /** @throws IllegalArgumentException for anything that no version writes. Later versions may add fields */
+    static KeptBranch parse(int number, byte[] line) {
+        JsonFields fields = JsonFields.parse("file", ByteBuffer.wrap(line));
+        fields.whole("format", 1, 1);
+        return new KeptBranch(
+                number, new BranchName(fields.text("file"), fields.text("sha256")), fields.texts("covered", file -> file));
+    }
+
+    /** Returns the content of its object. */
+    public byte[] line() {
+        return JsonLines.line(out -> {
+            out.name("format").value(1);
+            out.name("file").value(branch.file());
+            out.name("sha256").value(branch.digest());
+            out.name("covered").beginArray();
+            for (String file : covered) {
+                out.value(file);
+            }
+            out.endArray();
+        });
+    }
+}

@@ -1,0 +1,117 @@
+package io.tidemark.pipeline.repository.catalog.view;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
+import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
+import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
+import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Says what conflicting WAL means for the stored segments and the backups. It does no I/O.
+ *
+ * <p>A conflict is open until a person keeps the stored branch, or until a promotion continues one of the two. While it is open, nothing after its
+ * first segment is certain to be production's. If the refused server was promoted, the stored segments have a break where its own ones go on. A
+ * recovery gets over that break with the conflicting WAL, but not from a backup of the other server.
+ */
+public final class Branches {
+
+    private final Timelines timelines;
+    private final List<Conflict> open;
+    private final SortedMap<WalSegmentName, ReplayStops.Stop> stops;
+    /** Where the stored segments change from the other server to the promoted one. */
+    private final Map<WalSegmentName, Conflict> bridged = new HashMap<>();
+
+    /** @param found given */
+    Branches(
+            Timelines timelines,
+            List<Conflict> conflicts,
+            List<CatalogName.Rival> rivals,
+            SortedMap<WalSegmentName, ReplayStops.Stop> found) {
+        this.timelines = timelines;
+        this.open = conflicts.stream().filter(one -> isOpen(one, timelines)).toList();
+        this.stops = found;
+        Set<String> twice = rivals.stream().map(CatalogName.Rival::file).collect(Collectors.toSet());
+        for (Conflict conflict : conflicts) {
+            if (open.contains(conflict)) {
+                stops.keySet().removeIf(one -> isIn(conflict, one));
+                if (conflict.beginsAnew()) {
+                    stops.put(conflict.first(), new ReplayStops.Stop(GapCause.BREAK, ""));
+                }
+            } else if (!conflict.beginsAnew()) {
+                stops.forEach((segment, stop) -> {
+                    if (stop.cause() == GapCause.BREAK
+                            && Stream.of(segment, timelines.before(segment))
+                                    .anyMatch(one -> isIn(conflict, one) && twice.contains(one.toString()))) {
+                        bridged.put(segment, conflict);
+                    }
+                });
+            }
+        }
+        stops.keySet().removeAll(bridged.keySet());
+    }
+
+    private static boolean isIn(Conflict conflict, WalSegmentName segment) {
+        return segment.timeline().equals(conflict.timeline()) && segment.compareTo(conflict.first()) >= 0;
+    }
+
+    /** Whether no timeline that is still wanted goes on from one of the branches. */
+    public static boolean isOpen(Conflict conflict, Timelines timelines) {
+        return conflict.first().fits(timelines.size())
+                && timelines.histories().stream()
+                        .filter(history -> !timelines.isAbandoned(history.timeline()))
+                        .flatMap(history -> history.endOf(conflict.timeline()).stream())
+                        .allMatch(left -> left.isBefore(conflict.first().start(timelines.size())));
+    }
+
+    public List<Conflict> open() {
+        return open;
+    }
+
+    /** Returns the open conflict that a recovery to the end of a path would meet. */
+    public Optional<Conflict> openOn(TimelinePath path) {
+        return open.stream().filter(one -> one.timeline().equals(path.timeline())).findFirst();
+    }
+
+    /** Returns the segments at which replay ends, whichever branch it follows. */
+    public SortedMap<WalSegmentName, ReplayStops.Stop> stops() {
+        return Collections.unmodifiableSortedMap(stops);
+    }
+
+    /** Whether a backup may belong to another server than production. */
+    public boolean disputes(Header backup) {
+        return open.stream().anyMatch(one -> one.disputes(backup))
+                || bridged.entrySet().stream()
+                        .anyMatch(one -> one.getValue().disputes(backup)
+                                && !backup.stop().lsn().isAfter(one.getKey().start(timelines.size())));
+    }
+
+    /** Returns a model without the disputed backups, the WAL of open conflicts, and the stops. */
+    RecoveryModel without(RecoveryModel model) {
+        SegmentRuns wal = model.timelines().wal().copy();
+        open.forEach(conflict -> wal.removeFrom(conflict.first()));
+        stops.forEach((segment, stop) -> {
+            if (stop.cause() == GapCause.BREAK && wal.contains(segment)) {
+                wal.addBreak(segment);
+            } else {
+                wal.addBroken(segment);
+            }
+        });
+        return new RecoveryModel(
+                model.timelines().with(wal),
+                model.backups().stream().filter(backup -> !disputes(backup)).toList());
+    }
+}
