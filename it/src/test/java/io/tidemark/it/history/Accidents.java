@@ -44,13 +44,23 @@ final class Accidents {
 
     /** Starts production as a standby and promotes it, so that it goes on with a new timeline. */
     static void promote(History history) throws SQLException, IOException {
+        promote(history, "");
+    }
+
+    /** Does the same for a server whose WAL is refused. It must not replay the other branch. */
+    static void promoteWithoutArchivedWal(History history) throws SQLException, IOException {
+        promote(history, "echo %f | grep -q history && ");
+    }
+
+    /** @param condition what stands before Tidemark in {@code restore_command} */
+    private static void promote(History history, String condition) throws SQLException, IOException {
         Production production = history.production();
         // The server asks the archive which timeline numbers are taken.
         Product product = production.cluster().product();
         Cluster.execute(
                 production.session(),
-                "ALTER SYSTEM SET restore_command = '%s archive-get --config %s %%f %%p'"
-                        .formatted(product.launcher(), product.configuration()));
+                "ALTER SYSTEM SET restore_command = '%s%s archive-get --config %s %%f %%p'"
+                        .formatted(condition, product.launcher(), product.configuration()));
         Cluster.execute(production.session(), "ALTER SYSTEM SET recovery_target_timeline = 'current'");
         production.crash();
         production.touch("standby.signal");
@@ -71,6 +81,9 @@ final class Accidents {
                         Duration.ofMinutes(3));
         assertThat(promoted.succeeded()).as(promoted.said()).isTrue();
         Cluster.awaitPromotion(production.session());
+        if (!condition.isEmpty()) {
+            Cluster.execute(production.session(), "ALTER SYSTEM RESET restore_command");
+        }
         if (history.isHealthy()) {
             history.archivePromotion(production.session());
         }

@@ -106,6 +106,25 @@ final class Restores {
                 this::elsewhere);
     }
 
+    /** Plans a copy of the latest state, and answers only the questions about this host. */
+    Programs.Outcome planned(List<String> options) throws IOException {
+        List<String> words = History.words(List.of("restore", "--dry-run"), "--to", Agreement.nowhere(history));
+        words.addAll(options);
+        while (true) {
+            Programs.Outcome outcome = history.tidemark(words);
+            Matcher tablespace = TABLESPACE_HINT.matcher(outcome.said());
+            if (outcome.succeeded()) {
+                return outcome;
+            } else if (tablespace.find() && words.stream().noneMatch(word -> word.startsWith(tablespace.group(1) + "="))) {
+                words.addAll(List.of("--tablespace-map", tablespace.group(1) + "=" + elsewhere(tablespace.group(1))));
+            } else if (!KeyProviders.advised(history, words, outcome).isEmpty()) {
+                words.addAll(KeyProviders.advised(history, words, outcome));
+            } else {
+                return outcome;
+            }
+        }
+    }
+
     String elsewhere(String tablespace) {
         return production.cluster().directory().resolve(tablespace) + "-" + production.newName("mapped");
     }

@@ -34,7 +34,9 @@ enum Step {
     LOSE_NEW_PRIMARY(2, history -> history.isHealthy() && Restores.mayLoseHost(history), Standbys::loseNewPrimary),
     BACKUP_OF_STANDBY(2, History::isHealthy, Standbys::backUpAndRemove),
     STREAM(2, history -> true, Streams::stream),
-    TRIAL(1, History::isHealthy, Accidents::trial),
+    RESET_WAL(2, History::isHealthy, Forks::resetWal),
+ CLONE(2, Forks::mayClone, Forks::cloneMachine),
+ TRIAL(1, History::isHealthy, Accidents::trial),
     BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
     END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),
 
@@ -78,7 +80,7 @@ enum Step {
     int length() {
         return switch (this) {
             case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
-            case WEEKS_PASS, REFRESH_STAGING -> 3;
+            case WEEKS_PASS, REFRESH_STAGING, RESET_WAL, CLONE -> 3;
             default -> 1;
         };
     }

@@ -75,7 +75,7 @@ final class Verdicts {
         return window;
     }
 
-    private static void requireWindow(DaemonView daemon, Promises.Window window) {
+    static void requireWindow(DaemonView daemon, Promises.Window window) {
         assertThat(daemon.time("recoverable_from"))
                 .as("the start in the metrics")
                 .contains(window.from().truncatedTo(ChronoUnit.MILLIS));
@@ -147,7 +147,7 @@ final class Verdicts {
                 .output();
     }
 
-    private static Promises.Window window(JsonObject shown) {
+    static Promises.Window window(JsonObject shown) {
         assertThat(shown.has("recoverableFrom"))
                 .as("there is a window in %s", shown)
                 .isTrue();

@@ -10,9 +10,12 @@ import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.tde.OpenPgTde;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
+import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.segments.WalState;
 import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.pipeline.repository.stage.DurableFile;
@@ -28,6 +31,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -134,6 +138,7 @@ final class Delivery {
     private Mono<Void> out(
             FoundFile found, FetchRequest request, UnaryOperator<Flux<ByteBuf>> rewrite, DurableFile file) {
         return Flux.defer(found.plaintext())
+                .transform(wal -> refuseBreak(wal, request))
                 .transform(wal -> cutAtBranchPoint(wal, request))
                 .transform(rewrite)
                 .transform(wal -> encryptForServer(wal, request, found))
@@ -153,6 +158,27 @@ final class Delivery {
         return "off".equals(given.get("fsync")) && "off".equals(given.get("wal_init_zero"))
                 ? Zeros.LEFT_AS_HOLES
                 : Zeros.WRITTEN;
+    }
+
+    /** PostgreSQL takes a segment that continues nothing for the end of the WAL, and would be promoted without its rows. */
+    private Flux<ByteBuf> refuseBreak(Flux<ByteBuf> wal, FetchRequest request) {
+        if (!request.isOfServer() || !(request.file() instanceof WalFileName.Segment segment)) {
+            return wal;
+        }
+        AtomicReference<Boolean> beginsAnew = new AtomicReference<>();
+        Mono<ByteBuf> refusal = Mono.fromCallable(() -> origin.control()
+                        .filter(control -> control.redo().isBefore(segment.name().start(origin.segmentSize())))
+                        .orElse(null))
+                .subscribeOn(files)
+                .flatMap(earlier -> Mono.error(new RefusedForSafety(
+                        "WAL " + segment + " " + GapCause.BREAK.words() + ", so this recovery cannot get its commits",
+                        "restore a later backup, or name a target before " + segment.name().start(origin.segmentSize()))));
+        return wal.doOnNext(buffer -> {
+                    if (beginsAnew.get() == null) {
+                        beginsAnew.set(Seam.isNewBeginning(buffer.nioBuffer()));
+                    }
+                })
+                .concatWith(Mono.defer(() -> Boolean.TRUE.equals(beginsAnew.get()) ? refusal : Mono.empty()));
     }
 
     /** Gives zeros from where the server's timeline has left that of the segment. */

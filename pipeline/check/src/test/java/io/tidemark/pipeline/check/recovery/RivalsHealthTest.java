@@ -13,6 +13,7 @@ import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.sinks.ObjectName;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,11 +44,11 @@ final class RivalsHealthTest {
     }
 
     @Test
-    void rivalsOnAnOlderTimeline_areAWarning() {
+    void rivalsOnATimelineThatAPromotionHasLeft_areAWarning() {
         fixture.segments(2, 6);
         fixture.backup();
         rival(4);
-        fixture.put(ObjectNames.history(RepositoryFixture.SYSTEM, TimelineId.of(2)), Facts.HISTORY, new byte[] {1});
+        fixture.put(ObjectNames.history(RepositoryFixture.SYSTEM, TimelineId.of(2)), Facts.HISTORY, "1\t0/6000100\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8));
 
         assertThat(only().verdict()).isEqualTo(Verdict.WARN);
     }

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.postgres.wal;
 
 import io.tidemark.crypto.postgres.Lsn;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param isBroken whether one of several segments does not continue the one before it
  */
 public record Seam(Lsn start, Lsn end, @Nullable Lsn previous, Lsn last, Lsn unfinished, boolean isBroken) {
+
+    /** Whether the first bytes of a segment, lent, have a record to which no WAL leads. */
+    public static boolean isNewBeginning(ByteBuffer segment) {
+        if (segment.remaining() < WalPageHeader.LONG_BYTES + RecordHeader.BYTES) {
+            return false;
+        }
+        ByteBuffer first = segment.slice(segment.position() + WalPageHeader.LONG_BYTES, RecordHeader.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return !WalPageHeader.read(segment.slice()).has(WalPageHeader.FIRST_IS_CONTINUATION)
+                && first.getInt(0) != 0
+                && !RecordHeader.read(first).previous().isValid();
+    }
 
     /** Whether no WAL at all leads here. */
     public boolean beginsAnew() {

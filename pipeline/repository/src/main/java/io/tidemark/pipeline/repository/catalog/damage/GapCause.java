@@ -21,7 +21,7 @@ public enum GapCause {
             case MISSING -> "is missing";
             case DAMAGED -> "has a damaged record";
             case MINIMAL -> "was written with wal_level = minimal";
-            case BREAK -> "does not continue the segment before it, as after pg_resetwal";
+            case BREAK -> "does not continue the segment before it, as after a reset of the WAL";
             case UNREADABLE -> "cannot be read";
         };
     }

@@ -19,8 +19,10 @@ import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -75,7 +77,11 @@ public final class ReadableWal {
     static List<LogSpan> extents(Timelines readable, StreamedWal streamed) {
         SegmentRuns all = readable.wal().copy();
         WalSegmentSize size = readable.size();
-        readable.wal().broken().forEach(segment -> all.add(segment, 0));
+        // An unusable .partial file is one gap, although it stands for a segment of the next timeline too.
+        Set<Lsn> unusable = new HashSet<>();
+        readable.wal().broken().stream()
+                .filter(segment -> unusable.add(segment.start(size)) || readable.hasWal(segment.timeline()))
+                .forEach(segment -> all.add(segment, 0));
         readable.wal().unfinished().forEach((segment, end) -> {
             if (streamed.endIn(segment, size).equals(end)
                     && readable.histories().stream()
