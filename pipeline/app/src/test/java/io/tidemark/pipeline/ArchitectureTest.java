@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.Planning;
@@ -194,6 +195,20 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
+                .check(ALL);
+    }
+
+    @Test
+    void commitsAndAborts_areRecognisedByOneClass() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.tidemark.pipeline.postgres.wal.rmgr")
+                .and()
+                .doNotHaveSimpleName("WalRecordText")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(XactData.Commit.class, XactData.Abort.class)
+                .because("EndRecord also knows those whose main data cannot be read; wal dump only prints that data")
                 .check(ALL);
     }
 

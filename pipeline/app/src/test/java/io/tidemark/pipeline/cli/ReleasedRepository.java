@@ -29,8 +29,12 @@ final class ReleasedRepository {
     private final Path directory;
 
     ReleasedRepository(Path directory, String release) throws IOException {
+        this(directory, release, NOW);
+    }
+
+    ReleasedRepository(Path directory, String release, Instant now) throws IOException {
         this.directory = directory;
-        this.commands = new TestCommands(directory, Clock.fixed(NOW, ZoneOffset.UTC));
+        this.commands = new TestCommands(directory, Clock.fixed(now, ZoneOffset.UTC));
         install(RELEASED.resolve(release));
     }
 

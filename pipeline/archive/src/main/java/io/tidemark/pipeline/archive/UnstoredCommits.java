@@ -11,10 +11,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.postgres.wal.RmgrId;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
@@ -121,10 +118,8 @@ final class UnstoredCommits {
         log.read(
                 stored,
                 record -> {
-                    if (commits.isEmpty()
-                            && record.resourceManager().equals(RmgrId.XACT)
-                            && MainData.of(record) instanceof XactData.Commit) {
-                        RecordTime.of(record).ifPresent(commits::add);
+                    if (commits.isEmpty()) {
+                        EndRecord.commit(record).ifPresent(commit -> commits.add(commit.time()));
                     }
                 },
                 () -> !commits.isEmpty());

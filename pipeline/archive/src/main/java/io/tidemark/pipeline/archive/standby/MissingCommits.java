@@ -12,12 +12,10 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
-import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalPageHeader;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
@@ -190,19 +188,9 @@ public final class MissingCommits {
 
         private void add(WalRecord record) {
             hasFirstRecord |= !record.start().lsn().isAfter(from.plus(WalPageHeader.LONG_BYTES));
-            if (record.end().isAfter(from)
-                    && record.start().lsn().isBefore(to)
-                    && record.resourceManager().equals(RmgrId.XACT)) {
-                MainData data = MainData.of(record);
-                if (data instanceof XactData.Commit commit) {
-                    latest = commit.completion().time();
-                }
-                // A record that is too long to be read is most likely a commit.
-                count += data instanceof XactData.Commit
-                                || data instanceof XactData.Prepare
-                                || !(data instanceof XactData)
-                        ? 1
-                        : 0;
+            if (record.end().isAfter(from) && record.start().lsn().isBefore(to) && EndRecord.mustNotBeLost(record)) {
+                EndRecord.commit(record).ifPresent(commit -> latest = commit.time());
+                count++;
             }
         }
     }

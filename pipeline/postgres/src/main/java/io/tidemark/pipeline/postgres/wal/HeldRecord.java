@@ -80,6 +80,7 @@ record HeldRecord(WalPageHeader page, Lsn start, int missing, ByteBuffer bytes) 
                 parts.topLevelXid(),
                 understood ? parts.mainDataLength() : header.totalLength() - RecordHeader.BYTES,
                 understood ? ByteBuffer.allocate(in.remaining()).put(in).flip() : ByteBuffer.allocate(0),
-                ByteBuffer.allocate(0));
+                ByteBuffer.allocate(0),
+                null);
     }
 }

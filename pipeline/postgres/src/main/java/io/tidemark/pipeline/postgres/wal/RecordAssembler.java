@@ -55,6 +55,7 @@ final class RecordAssembler implements RecordTaker {
     private long remaining;
 
     private ByteBuffer mainData;
+    private @Nullable LongEnd longEnd;
     private ByteBuffer blockBytes = ByteBuffer.allocate(0);
 
     RecordAssembler(TimelineHistory history, int mainDataLimit, SelectiveReading reading) {
@@ -100,6 +101,7 @@ final class RecordAssembler implements RecordTaker {
         header = RecordHeader.read(fixed);
         parts.begin();
         mainData.clear();
+        longEnd = null;
         blockBytes.clear().limit(0);
         part = Part.HEADERS;
         choose();
@@ -156,6 +158,12 @@ final class RecordAssembler implements RecordTaker {
         if (parts.problem() != null || wanted == Wanted.NOTHING) {
             part = Part.NOTHING;
             return;
+        }
+        if (parts.mainDataLength() > mainDataLimit
+                && header != null
+                && page != null
+                && XactOperation.of(header.resourceManager(), header.info()).isEnd()) {
+            longEnd = new LongEnd(header.info(), page.postgresMajor(), reading.mostEntries());
         }
         part = parts.blockDataBytes() > 0 ? Part.BLOCK_DATA : Part.MAIN_DATA;
         if (naming && part == Part.BLOCK_DATA) {
@@ -215,6 +223,9 @@ final class RecordAssembler implements RecordTaker {
             mainData = ByteBuffer.allocate(Math.min(needed, mainDataLimit)).put(mainData.flip());
         }
         mainData.put(in.slice(in.position(), held));
+        if (longEnd != null) {
+            longEnd.take(in.slice(in.position(), length));
+        }
         pass(in, length);
     }
 
@@ -255,17 +266,14 @@ final class RecordAssembler implements RecordTaker {
         reading.passed(Integer.toUnsignedLong(transaction), length);
         if (totalLength > 0) {
             tellRows(0);
-        } else if (transaction != 0) {
-            // The header is incomplete, so the record may be of any kind.
-            for (RowChange.Kind kind : RowChange.Kind.values()) {
-                reading.changesRows(kind, 0);
-            }
+        } else {
+            reading.goesOnUnknown(Integer.toUnsignedLong(transaction), length);
         }
         RecordHeader record = header;
         // If the name of the relation has not come yet, assume that it is no catalog, which is almost certain.
         boolean known = wanted == Wanted.ALL || wanted == Wanted.NAMES && part != Part.HEADERS && part != Part.FILE;
         if (totalLength > 0 && record != null && known) {
-            reading.goesOn(record.resourceManager(), record.operation());
+            reading.goesOn(record.resourceManager(), record.operation(), length);
         }
     }
 
@@ -284,6 +292,7 @@ final class RecordAssembler implements RecordTaker {
                 parts.topLevelXid(),
                 parts.mainDataLength(),
                 mainData.asReadOnlyBuffer().flip(),
-                blockBytes.limit() == 0 ? NO_BYTES : blockBytes.duplicate().flip());
+                blockBytes.limit() == 0 ? NO_BYTES : blockBytes.duplicate().flip(),
+                longEnd);
     }
 }

@@ -117,6 +117,11 @@ final class RecordSequence {
         };
     }
 
+    /** Whether a record is not complete whose start was seen, and is before this position. */
+    boolean isInsideOneBefore(Lsn lsn) {
+        return isInside() && state != State.TAIL && recordStart.isBefore(lsn);
+    }
+
     /** Returns the start of the current record, or of the last one. */
     Lsn recordStart() {
         return recordStart;

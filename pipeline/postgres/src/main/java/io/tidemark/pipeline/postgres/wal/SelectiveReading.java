@@ -35,9 +35,6 @@ public interface SelectiveReading {
             public void accept(WalRecord record) {
                 records.accept(record);
             }
-
-            @Override
-            public void goesOn(int resourceManager, int operation) {}
         };
     }
 
@@ -66,5 +63,13 @@ public interface SelectiveReading {
     void accept(WalRecord record);
 
     /** Called for a wanted record that continues after the end of the input. */
-    void goesOn(int resourceManager, int operation);
+    default void goesOn(int resourceManager, int operation, int totalLength) {}
+
+    /** Called for a record whose header continues after the end of the input, so that it may be of any kind. */
+    default void goesOnUnknown(long xid, int totalLength) {}
+
+    /** Returns how many entries of each list in a {@link LongEnd} are needed. */
+    default int mostEntries() {
+        return LongEnd.MOST_ENTRIES;
+    }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: PostgreSQL 15 to 19, src/backend/access/transam/xlogreader.c.
  */
 public final class WalReader {
-    /** Enough for a commit, or a prepared transaction, that drops eighty thousand relations. */
+    /** Longer main data is cut. Of a commit or an abort, a {@link LongEnd} then has the content. */
     public static final int MAIN_DATA_BYTES = 1 << 20;
 
     private final PageSequence pages;
@@ -103,9 +103,9 @@ public final class WalReader {
         return Optional.ofNullable(end);
     }
 
-    /** Returns whether the input has reached this position, and no record is incomplete. */
+    /** Returns whether the input has reached this position, and has completed each record that begins in it before the position. */
     public boolean isCompleteUpTo(Lsn lsn) {
-        return !position.isBefore(lsn) && !records.isInside();
+        return !position.isBefore(lsn) && !records.isInsideOneBefore(lsn);
     }
 
     /** Returns the cluster's system identifier, unsigned; 0 until the first page header has been read. */

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalLocation;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record with a correct CRC-32C.
@@ -21,6 +22,7 @@ import java.util.List;
  * @param mainData lent until the reader's consumer returns: all of it, or its beginning up to the reader's limit
  * @param blockBytes lent like {@code mainData}: the image and the data of each block, one after the other. Empty, except for
  *     records that change {@code pg_class}, {@code pg_namespace} or {@code pg_database}, or their indexes.
+ * @param longEnd the content of a commit or an abort whose {@code mainData} is not whole; null for all other records
  */
 public record WalRecord(
         int postgresMajor,
@@ -36,7 +38,8 @@ public record WalRecord(
         long topLevelXid,
         int mainDataLength,
         ByteBuffer mainData,
-        ByteBuffer blockBytes) {
+        ByteBuffer blockBytes,
+        @Nullable LongEnd longEnd) {
 
     public WalRecord {
         blocks = List.copyOf(blocks);

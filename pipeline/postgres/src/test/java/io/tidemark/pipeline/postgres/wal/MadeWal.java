@@ -213,6 +213,35 @@ public final class MadeWal {
                         .array());
     }
 
+    /** Adds a commit with subtransactions that follow its own ID. Each takes four bytes. */
+    public Lsn longCommit(int xid, Instant time, int subtransactions) {
+        return record(
+                1,
+                0x80,
+                xid,
+                subtransactions(xid, time, subtransactions, 0x2, 0).array());
+    }
+
+    /** Does the same for COMMIT PREPARED, which has the transaction's ID only at its end. */
+    public Lsn longCommitPrepared(int xid, Instant time, int subtransactions) {
+        return record(
+                1,
+                0xb0,
+                0,
+                subtransactions(xid, time, subtransactions, 0x12, 4).putInt(xid).array());
+    }
+
+    private static ByteBuffer subtransactions(int xid, Instant time, int count, int flags, int room) {
+        ByteBuffer commit = little(16 + 4 * count + room)
+                .putLong(timestamp(time))
+                .putInt(flags)
+                .putInt(count);
+        for (int i = 1; i <= count; i++) {
+            commit.putInt(xid + i);
+        }
+        return commit;
+    }
+
     public Lsn abort(int xid, Instant time) {
         return record(1, 0x20, xid, little(8).putLong(timestamp(time)).array());
     }

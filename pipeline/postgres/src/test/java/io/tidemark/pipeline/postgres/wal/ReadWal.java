@@ -76,6 +76,7 @@ public record ReadWal(List<WalRecord> records, WalEnd end) {
                 copy,
                 ByteBuffer.allocate(record.blockBytes().remaining())
                         .put(record.blockBytes().duplicate())
-                        .flip());
+                        .flip(),
+                record.longEnd());
     }
 }

@@ -8,14 +8,18 @@ import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalEnd;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.sinks.ObjectMissing;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads the records that begin in one segment. The last record may end in the next segment, of which only that part is read.
- * Otherwise the next segment is not needed, and may be corrupt.
+ * Reads the records that begin in one segment. The last record may continue through later segments, of which only that part is read.
+ * Otherwise they are not needed, and may be corrupt.
  */
 public final class SegmentRecords {
     private final WalSegmentName segment;
@@ -35,7 +39,7 @@ public final class SegmentRecords {
     }
 
     /**
-     * @param content of the segment in plain, given, followed by that of the next segment if there is one
+     * @param content of the segment in plain, given, with those that {@linkplain #following follow}
      * @param records gets each record, in order
      * @return where the records have ended too early, and why; empty if all records of the segment were read
      */
@@ -52,8 +56,24 @@ public final class SegmentRecords {
                     .takeUntil(fed -> own.passed
                             || reader.isCompleteUpTo(own.end)
                             || reader.end().isPresent())
-                    .then(Mono.defer(() -> own.passed ? Mono.empty() : ended(reader.finish())));
+                    .then(Mono.defer(() -> own.passed || reader.end().isEmpty() && reader.isCompleteUpTo(own.end)
+                            ? Mono.empty()
+                            : ended(reader.finish())));
         });
+    }
+
+    /**
+     * Emits a segment and the later ones, up to the first that is missing. Each is requested only if the subscriber reads so far.
+     *
+     * @param content of one segment, given; fails with {@link ObjectMissing} if there is none
+     */
+    public static Flux<ByteBuf> following(
+            WalSegmentName segment,
+            UnaryOperator<WalSegmentName> next,
+            Function<WalSegmentName, Flux<ByteBuf>> content) {
+        Iterable<Flux<ByteBuf>> later =
+                () -> Stream.iterate(next.apply(segment), next).map(content).iterator();
+        return content.apply(segment).concatWith(Flux.concat(later).onErrorComplete(ObjectMissing.class));
     }
 
     private Mono<WalEnd> ended(WalEnd found) {

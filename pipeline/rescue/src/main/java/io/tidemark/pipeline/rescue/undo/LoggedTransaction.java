@@ -13,8 +13,8 @@ import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.TransactionEnd;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
@@ -121,8 +121,14 @@ public record LoggedTransaction(
         Map<RelFileLocator, Pages> pages = new HashMap<>();
         List<RelFileLocator> dropped = new ArrayList<>();
         Consumer<WalRecord> reading = record -> {
-            if (record.start().lsn().equals(commit) && MainData.of(record) instanceof XactData.Commit done) {
-                dropped.addAll(done.completion().droppedRelations());
+            if (record.start().lsn().equals(commit)) {
+                dropped.addAll(EndRecord.commit(record)
+                        .filter(EndRecord::hasAllRemovals)
+                        .orElseThrow(() -> new RefusedForSafety(
+                                "transaction " + xid + " removes too many files to tell which tables it has changed",
+                                "restore a copy to just before it: --xid " + xid + " with --exclusive"))
+                        .completion()
+                        .droppedRelations());
             } else if (xids.contains(record.xid())
                     && RowChange.Kind.of(record.resourceManager().number(), record.operation()) != null) {
                 record.blocks()

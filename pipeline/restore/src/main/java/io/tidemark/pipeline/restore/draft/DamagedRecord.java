@@ -6,8 +6,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
-import io.tidemark.pipeline.postgres.wal.RmgrId;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.damage.MinimalWal;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -59,8 +58,8 @@ public final class DamagedRecord {
         awaitDone(log.records(file(), record -> {
             Lsn lsn = record.start().lsn();
             isMinimal |= lsn.equals(damage) && MinimalWal.beginsWith(record);
-            if (record.resourceManager().equals(RmgrId.XACT) && lsn.isBefore(damage)) {
-                RecordTime.of(record).ifPresent(time -> ends.add(new LastTransaction.End(lsn, time)));
+            if (lsn.isBefore(damage)) {
+                EndRecord.of(record).ifPresent(end -> ends.add(new LastTransaction.End(lsn, end.time())));
             }
         }));
         return ends;

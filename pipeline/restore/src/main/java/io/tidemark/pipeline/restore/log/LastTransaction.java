@@ -6,10 +6,9 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
@@ -86,7 +85,7 @@ public final class LastTransaction {
                         backup.redo(),
                         end,
                         LogSpan.Order.NEWEST_FIRST,
-                        facts -> facts.ends() != null || facts.isCut(LogFacts.Part.ENDS))
+                        facts -> facts.ends() != null || facts.mayLackAnEnd())
                 .transform(inTurn(found -> last(found.segment(), found.facts()), 1))
                 .next()
                 .defaultIfEmpty(new End(backup.redo(), backup.stop().time()));
@@ -104,11 +103,11 @@ public final class LastTransaction {
     }
 
     /**
-     * Emits the last transaction of a segment. The facts may leave out a record that continues in the next segment; the records
-     * are read in that case.
+     * Emits the last transaction of a segment. If its metadata may lack one, the records are read: a target before that transaction
+     * would lose its rows.
      */
     private Mono<End> last(WalSegmentName segment, LogFacts facts) {
-        if (!facts.isCut(LogFacts.Part.ENDS)) {
+        if (!facts.mayLackAnEnd()) {
             return Mono.justOrEmpty(facts.ends()).map(ends -> new End(ends.last(), ends.to()));
         }
         return Mono.defer(() -> {
@@ -130,12 +129,9 @@ public final class LastTransaction {
         }
 
         public void take(WalRecord record) {
-            if (record.resourceManager().equals(RmgrId.XACT)) {
-                RecordTime.of(record).ifPresent(time -> {
-                    Instant latest = end != null && end.time().isAfter(time) ? end.time() : time;
-                    end = new End(record.start().lsn(), latest);
-                });
-            }
+            EndRecord.of(record)
+                    .ifPresent(found -> end = new End(
+                            found.lsn(), end != null && end.time().isAfter(found.time()) ? end.time() : found.time()));
         }
     }
 

@@ -23,7 +23,6 @@ import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import io.tidemark.pipeline.search.names.CatalogLog;
-import io.tidemark.sinks.ObjectMissing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -156,10 +155,7 @@ public final class ReplayedLog {
     /** @param movedCatalogs as for {@link WalReader} */
     public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return new SegmentRecords(segment, size, path.history(), WalReader.MAIN_DATA_BYTES)
-                .read(
-                        file(segment).concatWith(file(next(segment)).onErrorComplete(ObjectMissing.class)),
-                        records,
-                        movedCatalogs);
+                .read(SegmentRecords.following(segment, this::next, this::file), records, movedCatalogs);
     }
 
     /**

@@ -1,13 +1,11 @@
 package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.heap.InvalidDatabase;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -66,12 +64,11 @@ public final class StopReading implements Consumer<WalRecord> {
             case LATEST -> false;
             case IMMEDIATE -> !lsn.isBefore(consistent);
             case LSN -> !lsn.isBefore(((RecoveryTarget.Position) target).lsn());
-            case TIME ->
-                record.resourceManager().equals(RmgrId.XACT)
-                        && RecordTime.of(record).filter(this::isPast).isPresent();
+            case TIME -> EndRecord.of(record).filter(end -> isPast(end.time())).isPresent();
             case XID ->
-                MainData.of(record) instanceof XactData.Commit commit
-                        && commit.completion().xidIn(record) == ((RecoveryTarget.Transaction) target).xid();
+                EndRecord.commit(record)
+                        .filter(commit -> commit.xid() == ((RecoveryTarget.Transaction) target).xid())
+                        .isPresent();
             case NAME ->
                 MainData.of(record) instanceof XlogData.RestorePoint point
                         && point.name().equals(((RecoveryTarget.Name) target).name());
@@ -93,21 +90,15 @@ public final class StopReading implements Consumer<WalRecord> {
     private void replay(WalRecord record) {
         Lsn lsn = record.start().lsn();
         InvalidDatabase.of(record).ifPresent(database -> marks.putIfAbsent(database, lsn));
-        MainData data = MainData.of(record);
-        if (data instanceof ObjectData.DropDatabase drop && record.xid() != 0) {
+        if (MainData.of(record) instanceof ObjectData.DropDatabase drop && record.xid() != 0) {
             dropping.put(record.xid(), drop.database());
-        } else if (record.resourceManager().equals(RmgrId.XACT) && isCommit(record, data)) {
+        } else if (EndRecord.mustNotBeLost(record)) {
             lastCommit = lsn;
             Long dropped = dropping.remove(record.xid());
             if (dropped != null) {
                 marks.remove(dropped);
             }
         }
-    }
-
-    /** A prepared transaction must not be lost either. A record that is too long to be read may be any of them. */
-    private static boolean isCommit(WalRecord record, MainData data) {
-        return data instanceof XactData.Commit || data instanceof XactData.Prepare || !record.isMainDataWhole();
     }
 
     /** Whether recovery stops among these records. */

@@ -102,10 +102,7 @@ public final class TargetSearch {
             return Optional.empty();
         }
         Flux<ReplayedLog.Found> segments = log.search(
-                wrote,
-                end,
-                LogSpan.Order.OLDEST_FIRST,
-                facts -> facts.ends() != null || facts.isCut(LogFacts.Part.ENDS));
+                wrote, end, LogSpan.Order.OLDEST_FIRST, facts -> facts.ends() != null || facts.mayLackAnEnd());
         TransactionEnd ends = new TransactionEnd(xid);
         return log.readUntil(segments.take(MOST_READ), ends, ends::own);
     }

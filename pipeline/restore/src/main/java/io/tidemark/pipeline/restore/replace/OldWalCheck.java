@@ -13,7 +13,6 @@ import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.postgres.wal.RowChange;
-import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalEnd;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
@@ -317,7 +316,7 @@ public final class OldWalCheck {
         }
         for (WalSegmentName segment : wal.segments().keySet()) {
             LogInspector inspector = new LogInspector();
-            readWithNext(wal, segment, inspector::accept);
+            readRecords(wal, segment, inspector::accept);
             LogFacts facts = inspector.facts(List.of());
             if (!facts.removals().isEmpty()) {
                 LogFacts.Removal last = facts.removals().get(facts.removals().size() - 1);
@@ -346,7 +345,7 @@ public final class OldWalCheck {
         AtomicBoolean changes = new AtomicBoolean(
                 !wal.unreadable().isEmpty() || !wal.timelines().isEmpty());
         for (WalSegmentName segment : wal.segments().keySet()) {
-            readWithNext(wal, segment, record -> {
+            readRecords(wal, segment, record -> {
                 RowChange change = RowChange.of(record);
                 if (change != null
                         && change.kind() == kind
@@ -365,14 +364,9 @@ public final class OldWalCheck {
         }
     }
 
-    private static void readWithNext(UnarchivedWal wal, WalSegmentName segment, Consumer<WalRecord> records) {
-        List<Path> withNext = wal.segments().entrySet().stream()
-                .dropWhile(one -> !one.getKey().equals(segment))
-                .limit(2)
-                .map(Map.Entry::getValue)
-                .toList();
+    private static void readRecords(UnarchivedWal wal, WalSegmentName segment, Consumer<WalRecord> records) {
         try {
-            wal.reader().read(segment, withNext, TimelineHistory.assumed(segment.timeline()), records);
+            wal.records(segment, records);
         } catch (IOException e) {
             throw unreadable(e);
         }

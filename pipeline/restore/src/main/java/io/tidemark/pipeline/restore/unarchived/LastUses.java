@@ -4,14 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.postgres.wal.TimelineHistory;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -35,25 +32,14 @@ public final class LastUses {
                 .filter(segment -> segment.timeline().equals(timeline))
                 .toList();
         AtomicReference<@Nullable Instant> commit = new AtomicReference<>();
-        List<Path> read = new ArrayList<>();
+        Path last = null;
         for (WalSegmentName segment : newestFirst) {
-            // The last record may end in the segment that was read before.
-            read.add(0, requireNonNull(found.segments().get(segment)));
-            found.reader()
-                    .read(
-                            segment,
-                            read.subList(0, Math.min(2, read.size())),
-                            TimelineHistory.assumed(timeline),
-                            record -> {
-                                if (MainData.of(record) instanceof XactData.Commit one) {
-                                    commit.set(one.completion().time());
-                                }
-                            });
+            last = found.segments().get(segment);
+            found.records(segment, record -> EndRecord.commit(record).ifPresent(one -> commit.set(one.time())));
             if (commit.get() != null) {
                 break;
             }
         }
-        found.used(
-                timeline, Files.getLastModifiedTime(read.get(read.size() - 1)).toInstant(), commit.get());
+        found.used(timeline, Files.getLastModifiedTime(requireNonNull(last)).toInstant(), commit.get());
     }
 }

@@ -9,9 +9,11 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.keys.tde.replay.KeysOfReplay;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -89,6 +92,11 @@ public final class UnarchivedWal implements KeysOfReplay.Unarchived {
 
     public WalFiles reader() {
         return reader;
+    }
+
+    /** Reads the records that begin in one of the {@link #segments}. The last one may continue through later ones. */
+    public void records(WalSegmentName segment, Consumer<WalRecord> records) throws IOException {
+        reader.recordsOf(segment, segments.tailMap(segment).values(), records);
     }
 
     /** Says how the WAL of one directory is encrypted. The directories come newest first. */

@@ -34,6 +34,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,26 @@ public final class WalFiles {
             feed(segment, segment, reader::feed, () -> reader.end().isEmpty());
         }
         return reader.finish();
+    }
+
+    /**
+     * Reads the records that begin in one segment.
+     *
+     * @param segments its file and those of later segments, which are read only as far as its last record goes
+     */
+    void recordsOf(WalSegmentName first, Collection<Path> segments, Consumer<WalRecord> records) throws IOException {
+        Lsn end = first.end(size);
+        WalReader reader = new WalReader(first, TimelineHistory.assumed(first.timeline()), record -> {
+            if (record.start().lsn().isBefore(end)) {
+                records.accept(record);
+            }
+        });
+        BooleanSupplier goesOn = () -> reader.end().isEmpty() && !reader.isCompleteUpTo(end);
+        for (Path segment : segments) {
+            if (goesOn.getAsBoolean()) {
+                feed(segment, segment, reader::feed, goesOn);
+            }
+        }
     }
 
     /**

@@ -11,8 +11,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -271,9 +270,8 @@ public final class TurningPointSearch {
                 awaitDone(log.records(found.segment(), record -> {
                     if (!record.start().lsn().isBefore(position)
                             && !record.start().lsn().equals(removed.lsn())
-                            && record.xid() != removed.xid()
-                            && MainData.of(record) instanceof XactData.Commit commit) {
-                        add.accept(1L, commit.completion().time());
+                            && record.xid() != removed.xid()) {
+                        EndRecord.commit(record).ifPresent(commit -> add.accept(1L, commit.time()));
                     }
                 }));
             } else if (ends.commits() > 0) {

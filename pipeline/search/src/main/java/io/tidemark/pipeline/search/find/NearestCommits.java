@@ -1,9 +1,7 @@
 package io.tidemark.pipeline.search.find;
 
-import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
@@ -30,15 +28,9 @@ final class NearestCommits implements Consumer<WalRecord> {
 
     @Override
     public void accept(WalRecord record) {
-        if (record.resourceManager().equals(RmgrId.XACT) && MainData.of(record) instanceof XactData.Commit commit) {
-            add(new LogEvent(
-                    LogEvent.Kind.COMMIT,
-                    path.at(record.start().lsn()),
-                    commit.completion().xidIn(record),
-                    commit.completion().time(),
-                    List.of(),
-                    null));
-        }
+        EndRecord.commit(record)
+                .ifPresent(commit -> add(new LogEvent(
+                        LogEvent.Kind.COMMIT, path.at(commit.lsn()), commit.xid(), commit.time(), List.of(), null)));
     }
 
     private void add(LogEvent commit) {

@@ -110,7 +110,8 @@ public final class CatalogFiles {
                 record.topLevelXid(),
                 record.mainDataLength(),
                 record.mainData(),
-                record.blockBytes());
+                record.blockBytes(),
+                null);
     }
 
     private BlockReference inFirstFile(BlockReference block) {

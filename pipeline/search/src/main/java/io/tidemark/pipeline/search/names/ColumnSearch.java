@@ -8,7 +8,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -70,8 +70,8 @@ final class ColumnSearch {
     }
 
     private Optional<RemovedObjects> dropIn(WalSegmentName segment, WalRecord record, Set<TableNames.Id> tables) {
-        if (!(MainData.of(record) instanceof XactData.Commit commit)
-                || commit.completion().invalidations() == 0) {
+        EndRecord commit = EndRecord.commit(record).orElse(null);
+        if (commit == null || commit.completion().invalidations() == 0) {
             return Optional.empty();
         }
         Lsn at = record.start().lsn();
@@ -82,8 +82,8 @@ final class ColumnSearch {
                 .map(table -> new RemovedObjects(
                         segment,
                         at,
-                        commit.completion().xidIn(record),
-                        commit.completion().time(),
+                        commit.xid(),
+                        commit.time(),
                         table.database(),
                         null,
                         List.of(new RemovedObject(

@@ -9,8 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.heap.InvalidDatabase;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -47,13 +46,13 @@ final class DatabaseDrop {
     }
 
     private @Nullable Instant commit(WalRecord record) {
-        return record.xid() == removal.xid()
-                        && MainData.of(record) instanceof XactData.Commit commit
+        return EndRecord.commit(record)
+                .filter(commit -> commit.xid() == removal.xid()
                         && commit.completion().droppedStatistics().stream()
                                 .anyMatch(one ->
-                                        one.kind() == STATISTICS_OF_DATABASE && one.database() == removal.database())
-                ? commit.completion().time()
-                : null;
+                                        one.kind() == STATISTICS_OF_DATABASE && one.database() == removal.database()))
+                .map(EndRecord::time)
+                .orElse(null);
     }
 
     /**

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -190,9 +191,9 @@ public final class Inheritance {
         if (commit.start().lsn().isBefore(complete)) {
             return;
         }
-        Set<Long> changed = XactData.changedRelations(commit, database);
+        LongPredicate changed = XactData.changedRelations(commit, database);
         rows.values().stream()
-                .filter(link -> link.place().database() == database && changed.contains(link.child()))
+                .filter(link -> link.place().database() == database && changed.test(link.child()))
                 .forEach(link -> unsure.add(link.place()));
     }
 

@@ -7,7 +7,9 @@ import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.XactOperation;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
@@ -98,22 +100,15 @@ public final class LoggedOutcomes {
     }
 
     private void take(WalRecord record) {
-        if (!record.resourceManager().equals(RmgrId.XACT)) {
-            return;
-        }
-        MainData data = MainData.of(record);
-        if (data instanceof XactData.Commit commit) {
-            ended(record, commit.completion(), Optional.of(record.start().lsn()));
-        } else if (data instanceof XactData.Abort abort) {
-            ended(record, abort.completion(), Optional.empty());
-        } else if (data instanceof XactData.Prepare prepare) {
+        if (XactOperation.of(record) == XactOperation.PREPARE
+                && MainData.of(record) instanceof XactData.Prepare prepare) {
             prepared.add(prepare.xid());
         }
-    }
-
-    private void ended(WalRecord record, XactData.Completion end, Optional<Lsn> commit) {
-        prepared.remove(end.xidIn(record));
-        end.xidsIn(record).stream().filter(expected::contains).forEach(one -> commits.put(one, commit));
+        EndRecord.of(record).ifPresent(end -> {
+            prepared.remove(end.xid());
+            Optional<Lsn> commit = end.isCommit() ? Optional.of(end.lsn()) : Optional.empty();
+            end.xids().stream().filter(expected::contains).forEach(one -> commits.put(one, commit));
+        });
     }
 
     /**

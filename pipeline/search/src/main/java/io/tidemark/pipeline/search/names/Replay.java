@@ -1,11 +1,14 @@
 package io.tidemark.pipeline.search.names;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.postgres.wal.LongEnd;
 import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.search.names.CatalogLog.Inspected;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +33,16 @@ record Replay(ArchivedLog log, CatalogVersions names, NameSources.Stretch stretc
         Set<Long> droppingDatabases = new HashSet<>();
         for (Inspected segment : segments) {
             segment.facts().removals().forEach(one -> all.add(new Found(one.lsn(), () -> relations(segment, one))));
+            if (segment.facts().isCut(LogFacts.Part.REMOVALS)) {
+                // An earlier removal of the same name must not be taken for the latest one.
+                all.add(new Found(
+                        Collections.max(List.of(segment.segment().start(log.segmentSize()), stretch.from())), () -> {
+                            throw new NotInThisVersion(
+                                    "a transaction in WAL " + segment.segment() + " removes more than "
+                                            + LongEnd.MOST_ENTRIES + " files, which is too many to name",
+                                    "give a --time, or an --lsn with --exclusive");
+                        }));
+            }
             // Without a transaction ID, the record removes the old directory of a database that was moved to another
             // tablespace. Old versions write one record for each tablespace of a database.
             segment.facts().databaseRemovals().stream()

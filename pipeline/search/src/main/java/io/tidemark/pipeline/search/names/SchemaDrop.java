@@ -7,7 +7,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
@@ -68,12 +68,10 @@ final class SchemaDrop {
                 && files.firstNumber(record.blocks().get(0).relation()) == NamingCatalog.SCHEMA.table()) {
             deleting.add(record.xid());
         } else if (record.start().lsn().equals(removed.lsn())
-                && MainData.of(record) instanceof XactData.Commit commit
                 && removed.objects().stream()
                         .mapToLong(RemovedObject::schemaOid)
                         .anyMatch(XactData.changedRows(record, removed.database()))) {
-            xids.add(removed.xid());
-            xids.addAll(commit.completion().subtransactions());
+            EndRecord.commit(record).ifPresent(commit -> xids.addAll(commit.xids()));
         }
     }
 }

@@ -6,14 +6,12 @@ import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.WalEnd;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.ChangedFiles;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.search.names.Inheritance;
@@ -136,19 +134,15 @@ final class TableReading {
             if (!record.start().lsn().isBefore(from)) {
                 count(record.xid(), change, record.start().lsn());
             }
-        } else if (record.resourceManager().equals(RmgrId.XACT)) {
-
-            MainData data = MainData.of(record);
-            if (data instanceof XactData.Abort abort) {
-                List<Long> xids = abort.completion().xidsIn(record);
-                open.end(xids);
-                inheritance.rollBack(xids);
-            } else if (data instanceof XactData.Commit commit) {
-                List<Long> xids = commit.completion().xidsIn(record);
-                List<CountedRows> rows = open.end(xids);
-                inheritance.commit(record, xids, () -> commit(segment, record, commit.completion(), rows));
-            }
         }
+        EndRecord.of(record).ifPresent(end -> {
+            List<CountedRows> rows = open.end(end.xids());
+            if (end.isCommit()) {
+                inheritance.commit(record, end.xids(), () -> commit(segment, end, rows));
+            } else {
+                inheritance.rollBack(end.xids());
+            }
+        });
     }
 
     private void count(long xid, RowChange change, Lsn at) {
@@ -162,7 +156,7 @@ final class TableReading {
         }
     }
 
-    private void commit(WalSegmentName segment, WalRecord record, XactData.Completion commit, List<CountedRows> rows) {
+    private void commit(WalSegmentName segment, EndRecord commit, List<CountedRows> rows) {
         if (rows.isEmpty()) {
             return;
         }
@@ -170,11 +164,15 @@ final class TableReading {
                 rows.stream().collect(Collectors.groupingBy(one -> one.belongs(inheritance)));
         List<CountedRows> sure = CountedRows.summed(sorted.getOrDefault(Below.YES, List.of()));
         List<CountedRows> unsure = CountedRows.summed(sorted.getOrDefault(Below.PERHAPS, List.of()));
-        Lsn at = record.start().lsn();
-        long xid = commit.xidIn(record);
+
         if (!sure.isEmpty() || !unsure.isEmpty()) {
             committed.add(() -> new CommittedRows(
-                    segment, at, xid, commit.time(), CountedRows.named(sure), CountedRows.named(unsure)));
+                    segment,
+                    commit.lsn(),
+                    commit.xid(),
+                    commit.time(),
+                    CountedRows.named(sure),
+                    CountedRows.named(unsure)));
         }
     }
 }

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -70,7 +71,7 @@ public final class LogSegment {
                         name,
                         size,
                         name + " of system " + system + " in " + repository,
-                        segments.contentWithNext(name, size)))
+                        segments.contentFrom(name, size)))
                 .onErrorComplete(ObjectMissing.class);
     }
 
@@ -83,13 +84,17 @@ public final class LogSegment {
                         throw new UsageError(file + " has " + size.bytes()
                                 + " bytes, and no segment of that size can have this name");
                     }
-                    Path next = file.resolveSibling(name.next(size).toString());
-                    Flux<ByteBuf> own = new FileSource(file, files).bytes();
                     return new LogSegment(
                             name,
                             size,
                             file.toString(),
-                            Files.isRegularFile(next) ? own.concatWith(new FileSource(next, files).bytes()) : own);
+                            Flux.concat(Stream.concat(
+                                            Stream.of(file),
+                                            Stream.iterate(name.next(size), one -> one.next(size))
+                                                    .map(one -> file.resolveSibling(one.toString()))
+                                                    .takeWhile(Files::isRegularFile))
+                                    .map(one -> new FileSource(one, files).bytes())
+                                    .toList()));
                 })
                 .subscribeOn(files));
     }

@@ -74,7 +74,7 @@ public record LogFacts(
             ChangedFiles.NONE);
 
     /** How many of the largest transactions are kept. */
-    static final int MOST_TRANSACTIONS = 8;
+    public static final int MOST_TRANSACTIONS = 8;
 
     /** The parts that may be incomplete. */
     public enum Part {
@@ -89,7 +89,16 @@ public record LogFacts(
         NAMES,
         /** The record continues in the next segment. */
         PARAMETERS,
-        DAMAGE
+        DAMAGE,
+        /** A long record that may end a transaction continues in the next segment. */
+        LONG_RECORD,
+        /** An earlier release has left out long commits and aborts, and there are signs of one. */
+        LONG_ENDS,
+        /**
+         * An end may be missing although nothing points to it. The header of the last record continues in the next segment, or an earlier
+         * release has left out long records: COMMIT PREPARED then leaves no sign.
+         */
+        UNSEEN_ENDS
     }
 
     /**
@@ -219,6 +228,45 @@ public record LogFacts(
         return cut.contains(part);
     }
 
+    /** Whether a transaction may have ended that {@link #ends} does not count. Only the records can tell. */
+    public boolean mayLackAnEnd() {
+        return isCut(Part.ENDS) || isCut(Part.UNSEEN_ENDS);
+    }
+
+    /** Returns the same facts with one more incomplete part. */
+    public LogFacts with(Part incomplete) {
+        Set<Part> less = EnumSet.of(incomplete);
+        less.addAll(cut);
+        return copy(checkpoints, removals, less);
+    }
+
+    /** Returns the same facts with one incomplete part less. */
+    public LogFacts without(Part complete) {
+        return copy(
+                checkpoints,
+                removals,
+                cut.stream().filter(part -> part != complete).collect(Collectors.toSet()));
+    }
+
+    private LogFacts copy(List<Checkpoint> otherCheckpoints, List<Removal> otherRemovals, Set<Part> otherCut) {
+        return new LogFacts(
+                records,
+                xids,
+                ends,
+                parameters,
+                restorePoints,
+                otherCheckpoints,
+                newTimelines,
+                otherRemovals,
+                databaseRemovals,
+                tablespaceChanges,
+                names,
+                transactions,
+                damage,
+                otherCut,
+                changed);
+    }
+
     /**
      * Joins these facts with those of the following WAL.
      *
@@ -263,54 +311,13 @@ public record LogFacts(
                         && one.locked().size() <= most
                         && one.files().size() <= most)
                 .toList();
-        Set<Part> less = EnumSet.noneOf(Part.class);
-        less.addAll(cut);
-        if (small.size() < removals.size()) {
-            less.add(Part.REMOVALS);
-        }
         return NONE.and(
-                new LogFacts(
-                        records,
-                        xids,
-                        ends,
-                        parameters,
-                        restorePoints,
-                        checkpoints,
-                        newTimelines,
-                        small,
-                        databaseRemovals,
-                        tablespaceChanges,
-                        names,
-                        transactions,
-                        damage,
-                        less,
-                        changed),
-                most);
+                small.size() < removals.size() ? copy(checkpoints, small, cut).with(Part.REMOVALS) : this, most);
     }
 
     /** Returns the same facts without checkpoints, which are numerous and rarely needed. */
     public LogFacts withoutCheckpoints() {
-        if (checkpoints.isEmpty()) {
-            return this;
-        }
-        Set<Part> less = EnumSet.of(Part.CHECKPOINTS);
-        less.addAll(cut);
-        return new LogFacts(
-                records,
-                xids,
-                ends,
-                parameters,
-                restorePoints,
-                List.of(),
-                newTimelines,
-                removals,
-                databaseRemovals,
-                tablespaceChanges,
-                names,
-                transactions,
-                damage,
-                less,
-                changed);
+        return checkpoints.isEmpty() ? this : copy(List.of(), removals, cut).with(Part.CHECKPOINTS);
     }
 
     /** Returns the transactions that wrote the most, the largest first. */

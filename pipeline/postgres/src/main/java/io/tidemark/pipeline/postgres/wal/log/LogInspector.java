@@ -2,14 +2,17 @@ package io.tidemark.pipeline.postgres.wal.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.postgres.wal.LongEnd;
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.SegmentReport;
 import io.tidemark.pipeline.postgres.wal.SelectiveReading;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.XactOperation;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts.Part;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
@@ -17,7 +20,6 @@ import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,12 @@ public final class LogInspector implements SelectiveReading {
 
     /** The largest number of dropped or locked relations in one removal. */
     private static final int MOST_RELATIONS = 2048;
+
+    /** A longer commit or abort is rare, and often continues in the next segment. So searches can afford to read it. */
+    private static final int LONG_END_BYTES = 8 << 10;
+
+    /** The same for a record of an unknown kind. Records with a few page images are shorter. */
+    private static final int LONG_RECORD_BYTES = 64 << 10;
 
     private final int most;
     private final int mostRelations;
@@ -104,8 +112,27 @@ public final class LogInspector implements SelectiveReading {
     }
 
     @Override
-    public void goesOn(int resourceManager, int operation) {
+    public void goesOn(int resourceManager, int operation, int totalLength) {
         cut.addAll(RecordsWithFacts.parts(resourceManager, operation));
+        if (totalLength > LONG_END_BYTES
+                && XactOperation.of(resourceManager, operation).isEnd()) {
+            cut.add(Part.LONG_RECORD);
+        }
+    }
+
+    @Override
+    public void goesOnUnknown(long xid, int totalLength) {
+        cut.add(totalLength > LONG_RECORD_BYTES ? Part.LONG_RECORD : Part.UNSEEN_ENDS);
+        if (xid != 0) {
+            for (RowChange.Kind kind : RowChange.Kind.values()) {
+                changed.add(kind, 0);
+            }
+        }
+    }
+
+    @Override
+    public int mostEntries() {
+        return Math.min(mostRelations, LongEnd.MOST_ENTRIES);
     }
 
     @Override
@@ -115,13 +142,13 @@ public final class LogInspector implements SelectiveReading {
             catalogs.apply(record)
                     .ifPresent(change -> add(names, new LogFacts.Named(lsn, record.xid(), change), Part.NAMES));
         }
+        Optional<EndRecord> end = EndRecord.of(record);
+        if (end.isPresent()) {
+            ended(end.get());
+            return;
+        }
         MainData data = MainData.of(record);
-        if (data instanceof XactData.Commit commit) {
-            commit(record, commit.completion());
-        } else if (data instanceof XactData.Abort abort) {
-            ended(record, abort.completion(), 0, 1);
-            undone(abort.completion().xidIn(record), abort.completion());
-        } else if (data instanceof XlogData about) {
+        if (data instanceof XlogData about) {
             log(lsn, about);
         } else if (data instanceof ObjectData about) {
             object(record, about);
@@ -216,15 +243,33 @@ public final class LogInspector implements SelectiveReading {
         }
     }
 
-    private void commit(WalRecord record, XactData.Completion commit) {
-        ended(record, commit, 1, 0);
-        long xid = commit.xidIn(record);
-        if (!names.isEmpty() && !commit.subtransactions().isEmpty()) {
-            Set<Long> own = new HashSet<>(commit.subtransactions());
-            names.replaceAll(
-                    name -> own.contains(name.xid()) ? new LogFacts.Named(name.lsn(), xid, name.change()) : name);
+    private void ended(EndRecord end) {
+        seen(end.xid());
+        LogFacts.Ends own =
+                new LogFacts.Ends(end.isCommit() ? 1 : 0, end.isCommit() ? 0 : 1, end.time(), end.time(), end.lsn());
+        ends = ends == null ? own : ends.and(own);
+        List<Long> subtransactions = end.subtransactions().held();
+        if (!names.isEmpty() && subtransactions.size() < end.subtransactions().size()) {
+            cut.add(Part.NAMES);
         }
-        List<Long> locked = forget(xid, commit.subtransactions());
+        List<Long> locked = forget(end.xid(), subtransactions);
+        if (!end.isCommit()) {
+            names.removeIf(name -> name.xid() == end.xid() || subtransactions.contains(name.xid()));
+            return;
+        }
+        if (!subtransactions.isEmpty()) {
+            names.replaceAll(name -> subtransactions.contains(name.xid())
+                    ? new LogFacts.Named(name.lsn(), end.xid(), name.change())
+                    : name);
+        }
+        removal(end, locked);
+    }
+
+    private void removal(EndRecord end, List<Long> locked) {
+        if (!end.hasAllRemovals()) {
+            cut.add(Part.REMOVALS);
+        }
+        XactData.Completion commit = end.completion();
         if (commit.droppedStatistics().isEmpty() && commit.droppedRelations().isEmpty()) {
             return;
         }
@@ -240,8 +285,8 @@ public final class LogInspector implements SelectiveReading {
         add(
                 removals,
                 new LogFacts.Removal(
-                        record.start().lsn(),
-                        xid,
+                        end.lsn(),
+                        end.xid(),
                         commit.time(),
                         database,
                         bounded(dropped.stream()
@@ -274,15 +319,6 @@ public final class LogInspector implements SelectiveReading {
         return List.copyOf(locked);
     }
 
-    private void undone(long xid, XactData.Completion abort) {
-        forget(xid, abort.subtransactions());
-        if (!names.isEmpty()) {
-            Set<Long> own = new HashSet<>(abort.subtransactions());
-            own.add(xid);
-            names.removeIf(name -> own.contains(name.xid()));
-        }
-    }
-
     private void seen(long xid) {
         if (xid == 0) {
             // The record's first bytes, with the ID, are in the previous segment.
@@ -292,13 +328,6 @@ public final class LogInspector implements SelectiveReading {
             LogFacts.XidRange own = new LogFacts.XidRange(xid, xid);
             xids = xids == null ? own : xids.and(own);
         }
-    }
-
-    private void ended(WalRecord record, XactData.Completion end, long commits, long aborts) {
-        seen(end.xidIn(record));
-        LogFacts.Ends own = new LogFacts.Ends(
-                commits, aborts, end.time(), end.time(), record.start().lsn());
-        ends = ends == null ? own : ends.and(own);
     }
 
     private List<Long> bounded(List<Long> relations) {

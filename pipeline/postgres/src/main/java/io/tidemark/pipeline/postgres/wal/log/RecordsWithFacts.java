@@ -2,6 +2,7 @@ package io.tidemark.pipeline.postgres.wal.log;
 
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.SelectiveReading.Wanted;
+import io.tidemark.pipeline.postgres.wal.XactOperation;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts.Part;
 import java.util.Set;
 
@@ -19,11 +20,6 @@ final class RecordsWithFacts {
     private static final int HEAP2 = 9;
     private static final int HEAP = 10;
     private static final int BTREE = 11;
-
-    /** Only commits with this flag can remove something; the others contain only their time. */
-    private static final int HAS_FLAGS = 0x80;
-
-    private static final int KIND_OF_TRANSACTION = 0x70;
 
     private static final Set<Part> NONE = Set.of();
     private static final Set<Part> CHECKPOINTS = Set.of(Part.CHECKPOINTS, Part.NEW_TIMELINES);
@@ -73,9 +69,10 @@ final class RecordsWithFacts {
 
     /** Commits and aborts, also of prepared transactions. */
     private static Set<Part> ofTransactions(int operation) {
-        return switch (operation & KIND_OF_TRANSACTION) {
-            case 0x00, 0x30 -> (operation & HAS_FLAGS) == 0 ? ENDS : REMOVALS;
-            case 0x20, 0x40 -> ENDS;
+        return switch (XactOperation.of(TRANSACTION, operation)) {
+            // Only a commit with flags can remove something.
+            case COMMIT -> (operation & XactOperation.HAS_FLAGS) == 0 ? ENDS : REMOVALS;
+            case ABORT -> ENDS;
             default -> NONE;
         };
     }

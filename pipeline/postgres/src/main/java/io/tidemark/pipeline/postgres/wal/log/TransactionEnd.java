@@ -1,10 +1,8 @@
 package io.tidemark.pipeline.postgres.wal.log;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -67,20 +65,13 @@ public final class TransactionEnd implements Consumer<WalRecord> {
             lastWrote = record.start().lsn();
             wrote = wrote == null ? lastWrote : wrote;
         }
-        if (!record.resourceManager().equals(RmgrId.XACT)) {
-            return;
-        }
-        MainData data = MainData.of(record);
-        if (data instanceof XactData.Commit commit) {
-            ended(record, commit.completion(), How.COMMITTED);
-        } else if (data instanceof XactData.Abort abort) {
-            ended(record, abort.completion(), How.ROLLED_BACK);
-        }
+        EndRecord.of(record).ifPresent(this::ended);
     }
 
-    private void ended(WalRecord record, XactData.Completion end, How how) {
-        long ended = end.xidIn(record);
-        Lsn lsn = record.start().lsn();
+    private void ended(EndRecord end) {
+        How how = end.isCommit() ? How.COMMITTED : How.ROLLED_BACK;
+        long ended = end.xid();
+        Lsn lsn = end.lsn();
         if (ended == xid) {
             own = new End(how, ended, lsn, end.time(), end.subtransactions());
         } else if (end.subtransactions().contains(xid)) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.postgres.wal.rmgr;
 
+import io.tidemark.pipeline.postgres.wal.LongEnd;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,15 +26,22 @@ final class ChangedRows {
     /** Returns a test by OID whether the transaction has inserted, updated or deleted the row of an object. */
     static LongPredicate objects(WalRecord record, long database) {
         Set<Integer> hashes = of(record, database).stream().map(Message::hash).collect(Collectors.toSet());
-        return oid -> hashes.contains(hash((int) oid));
+        return areAllHeld(record) ? oid -> hashes.contains(hash((int) oid)) : oid -> true;
     }
 
-    /** Returns the OIDs of the relations whose definition the transaction has changed. */
-    static Set<Long> relations(WalRecord record, long database) {
-        return all(record, database).stream()
+    /** Returns a test by OID whether the transaction has changed the definition of a relation. */
+    static LongPredicate relations(WalRecord record, long database) {
+        Set<Long> changed = all(record, database).stream()
                 .filter(message -> message.cache() == RELATION_CACHE)
                 .map(message -> Integer.toUnsignedLong(message.hash()))
                 .collect(Collectors.toSet());
+        return areAllHeld(record) ? changed::contains : oid -> true;
+    }
+
+    /** If not, the transaction may have changed any row. */
+    static boolean areAllHeld(WalRecord record) {
+        LongEnd shortened = record.longEnd();
+        return shortened == null || shortened.hasAllInvalidations();
     }
 
     /** Tells one cache that the row with this hash of its key has changed. */
@@ -52,7 +60,7 @@ final class ChangedRows {
             return List.of();
         }
         List<Message> found = new ArrayList<>();
-        Fields in = new Fields(record.mainData());
+        Fields in = Fields.of(record);
         int messages = XactReader.untilInvalidations(record, in);
         for (int i = 0; i < messages; i++) {
             int cache = (byte) in.number("cache");

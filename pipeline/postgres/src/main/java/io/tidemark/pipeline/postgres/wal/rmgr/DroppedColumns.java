@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.postgres.wal.rmgr;
 
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.postgres.wal.LongEnd;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -39,6 +41,13 @@ final class DroppedColumns {
                 return true;
             }
             before = message;
+        }
+        if (!ChangedRows.areAllHeld(record)) {
+            throw new NotInThisVersion(
+                    "cannot tell whether the commit at " + record.start().lsn()
+                            + " drops the column: it changes more than " + LongEnd.MOST_ENTRIES
+                            + " entries of system catalogs",
+                    "give a --time, or an --lsn with --exclusive");
         }
         return false;
     }

@@ -3,6 +3,9 @@ package io.tidemark.pipeline.postgres.wal.rmgr;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.postgres.wal.LongEnd;
+import io.tidemark.pipeline.postgres.wal.Subtransactions;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +24,9 @@ final class Fields {
     private static final long MICROSECONDS = 1_000_000;
 
     private final ByteBuffer in;
+
+    /** How many bytes follow those that are held. They can only be skipped. */
+    private int notHeld;
 
     /** The bytes do not fit the struct. */
     static final class Malformed extends RuntimeException {
@@ -43,13 +49,24 @@ final class Fields {
         this.in = bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    /** Returns the fields of a record's main data, or of its short form. */
+    static Fields of(WalRecord record) {
+        LongEnd shortened = record.longEnd();
+        if (shortened != null) {
+            return new Fields(shortened.mainData());
+        }
+        Fields fields = new Fields(record.mainData());
+        fields.notHeld = record.mainDataLength() - fields.remaining();
+        return fields;
+    }
+
     int remaining() {
-        return in.remaining();
+        return in.remaining() + notHeld;
     }
 
     void requireEnd() {
-        if (in.hasRemaining()) {
-            throw new Malformed(in.remaining() + " bytes more than expected");
+        if (remaining() > 0) {
+            throw new Malformed(remaining() + " bytes more than expected");
         }
     }
 
@@ -131,13 +148,13 @@ final class Fields {
     }
 
     /** Reads a counted array. The count is first compared with the bytes that are left. */
-    List<Long> unsignedArray(String what) {
+    Subtransactions subtransactions(String what) {
         int number = count(what, Integer.BYTES);
-        List<Long> found = new ArrayList<>(number);
+        Subtransactions.Builder found = new Subtransactions.Builder();
         for (int i = 0; i < number; i++) {
-            found.add(unsigned(what));
+            found.add(number(what));
         }
-        return found;
+        return found.build();
     }
 
     /**
@@ -163,8 +180,8 @@ final class Fields {
     /** Reads a number of elements, and checks that all of them are there. */
     int count(String what, int bytesEach) {
         int number = number("number of " + what);
-        if (number < 0 || (long) number * bytesEach > in.remaining()) {
-            throw new Malformed(Integer.toUnsignedString(number) + " " + what + " in " + in.remaining() + " bytes");
+        if (number < 0 || (long) number * bytesEach > remaining()) {
+            throw new Malformed(Integer.toUnsignedString(number) + " " + what + " in " + remaining() + " bytes");
         }
         return number;
     }
@@ -197,8 +214,10 @@ final class Fields {
     }
 
     void skip(String what, long bytes) {
-        require(what, bytes);
-        in.position(in.position() + (int) bytes);
+        long held = bytes > remaining() ? bytes : Math.min(bytes, in.remaining());
+        require(what, held);
+        in.position(in.position() + (int) held);
+        notHeld -= (int) (bytes - held);
     }
 
     private void require(String what, long bytes) {

@@ -12,7 +12,8 @@ public sealed interface MainData permits XlogData, XactData, ObjectData, TdeData
         if (!MainDataReaders.know(resourceManager)) {
             return NotRead.of(record, NotRead.Reason.OTHER_RESOURCE_MANAGER, "");
         }
-        if (!record.isMainDataWhole()) {
+        // Of the records about transactions, the reader holds what is needed at any length.
+        if (!record.isMainDataWhole() && !resourceManager.equals(RmgrId.XACT)) {
             return NotRead.of(
                     record, NotRead.Reason.TOO_LONG, record.mainDataLength() + " bytes of main data, not held whole");
         }

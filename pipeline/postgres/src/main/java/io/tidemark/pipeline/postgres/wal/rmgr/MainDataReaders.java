@@ -15,9 +15,9 @@ final class MainDataReaders {
                 || ObjectReader.knows(resourceManager);
     }
 
-    /** @param record of a {@linkplain #know known} resource manager, with complete main data */
+    /** @param record of a {@linkplain #know known} resource manager */
     static MainData read(WalRecord record) {
-        Fields fields = new Fields(record.mainData());
+        Fields fields = Fields.of(record);
         try {
             MainData found = read(record, fields);
             if (found == null) {

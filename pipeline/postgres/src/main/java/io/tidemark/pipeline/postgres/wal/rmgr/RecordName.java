@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.postgres.wal.rmgr;
 
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.XactOperation;
 import java.util.Locale;
 import java.util.Map;
 
@@ -75,7 +76,7 @@ public final class RecordName {
             return "Generic";
         }
         boolean marksPages = manager >= HEAP2 && manager <= HEAP2 + 1 || manager == BRIN;
-        int operation = manager == 1 ? record.operation() & XactReader.OPERATION : record.operation();
+        int operation = manager == 1 ? record.operation() & XactOperation.MASK : record.operation();
         boolean anew = marksPages && (operation & INIT_PAGE) != 0;
         String[] known = NAMES.getOrDefault(manager, new String[0]);
         int index = (anew ? operation & ~INIT_PAGE : operation) >> 4;

@@ -15,21 +15,10 @@ public final class RecordTime {
     private RecordTime() {}
 
     public static Optional<Instant> of(WalRecord record) {
-        if (!tellsTime(record) || record.mainData().remaining() < Long.BYTES) {
-            return Optional.empty();
-        }
-        return Optional.of(new Fields(record.mainData()).timestamp("time"));
-    }
-
-    private static boolean tellsTime(WalRecord record) {
-        if (record.resourceManager().equals(RmgrId.XLOG)) {
-            return record.operation() == XlogReader.RESTORE_POINT;
-        }
-        return record.resourceManager().equals(RmgrId.XACT)
-                && switch (record.operation() & XactReader.OPERATION) {
-                    case XactReader.COMMIT, XactReader.COMMIT_PREPARED, XactReader.ABORT, XactReader.ABORT_PREPARED ->
-                        true;
-                    default -> false;
-                };
+        boolean isRestorePoint =
+                record.resourceManager().equals(RmgrId.XLOG) && record.operation() == XlogReader.RESTORE_POINT;
+        return isRestorePoint && record.mainData().remaining() >= Long.BYTES
+                ? Optional.of(new Fields(record.mainData()).timestamp("time"))
+                : EndRecord.of(record).map(EndRecord::time);
     }
 }

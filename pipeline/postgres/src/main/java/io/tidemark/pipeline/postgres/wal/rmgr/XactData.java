@@ -2,12 +2,12 @@ package io.tidemark.pipeline.postgres.wal.rmgr;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.postgres.wal.Subtransactions;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface XactData extends MainData {
 
-    /** Returns a test by OID whether the record commits a transaction that has inserted, updated or deleted the catalog row of an object. */
+    /** Returns a test by OID whether the record commits a transaction that may have inserted, updated or deleted the catalog row of an object. */
     static LongPredicate changedRows(WalRecord record, long database) {
         return ChangedRows.objects(record, database);
     }
 
-    /** Returns the OIDs of the relations whose definition a commit has changed. */
-    static Set<Long> changedRelations(WalRecord record, long database) {
+    /** Returns a test by OID whether a commit may have changed the definition of a relation. */
+    static LongPredicate changedRelations(WalRecord record, long database) {
         return ChangedRows.relations(record, database);
     }
 
@@ -31,6 +31,7 @@ public sealed interface XactData extends MainData {
      * Whether the record commits a transaction that has dropped a column.
      *
      * @param column its name, in the encoding of the database
+     * @throws NotInThisVersion if the commit has too many messages to tell
      */
     static boolean dropsColumn(WalRecord record, long database, long table, byte[] column) {
         return DroppedColumns.include(record, database, table, column);
@@ -43,7 +44,7 @@ public sealed interface XactData extends MainData {
     record Abort(Completion completion) implements XactData {}
 
     /**
-     * The common part of commits and aborts.
+     * The common part of commits and aborts. See {@link EndRecord#hasAllRemovals} for very long lists.
      *
      * @param subtransactions that end with the transaction
      * @param droppedRelations whose files are removed with the commit or abort
@@ -54,31 +55,16 @@ public sealed interface XactData extends MainData {
      */
     record Completion(
             Instant time,
-            List<Long> subtransactions,
+            Subtransactions subtransactions,
             List<RelFileLocator> droppedRelations,
             List<Statistics> droppedStatistics,
             int invalidations,
             @Nullable Prepared prepared,
             @Nullable Origin origin) {
         public Completion {
-            subtransactions = List.copyOf(subtransactions);
+
             droppedRelations = List.copyOf(droppedRelations);
             droppedStatistics = List.copyOf(droppedStatistics);
-        }
-
-        /**
-         * Returns the ID of the transaction that ends. A prepared transaction ends in a record that has another ID, or none.
-         */
-        public long xidIn(WalRecord record) {
-            return prepared == null ? record.xid() : prepared.xid();
-        }
-
-        /** Returns that ID, and those of the subtransactions. */
-        public List<Long> xidsIn(WalRecord record) {
-            return subtransactions.isEmpty()
-                    ? List.of(xidIn(record))
-                    : Stream.concat(Stream.of(xidIn(record)), subtransactions.stream())
-                            .toList();
         }
     }
 

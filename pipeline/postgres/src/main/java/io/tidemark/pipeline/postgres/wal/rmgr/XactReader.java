@@ -1,8 +1,21 @@
 package io.tidemark.pipeline.postgres.wal.rmgr;
 
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_DATABASE;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_FLAGS;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_GLOBAL_IDENTIFIER;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_INVALIDATIONS;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_ORIGIN;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_PREPARED;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_RELATIONS;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_STATISTICS;
+import static io.tidemark.pipeline.postgres.wal.XactOperation.HAS_SUBTRANSACTIONS;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.postgres.wal.LongEnd;
+import io.tidemark.pipeline.postgres.wal.Subtransactions;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.XactOperation;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,26 +33,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class XactReader {
-    static final int OPERATION = 0x70;
-    static final int COMMIT = 0x00;
-    static final int ABORT = 0x20;
-    static final int COMMIT_PREPARED = 0x30;
-    static final int ABORT_PREPARED = 0x40;
-
-    private static final int PREPARE = 0x10;
-    private static final int ASSIGNMENT = 0x50;
-    private static final int INVALIDATIONS = 0x60;
-    private static final int HAS_FLAGS = 0x80;
-
-    private static final int HAS_DATABASE = 0x1;
-    private static final int HAS_SUBTRANSACTIONS = 0x2;
-    private static final int HAS_RELATIONS = 0x4;
-    private static final int HAS_INVALIDATIONS = 0x8;
-    private static final int HAS_PREPARED = 0x10;
-    private static final int HAS_ORIGIN = 0x20;
-    private static final int HAS_GLOBAL_IDENTIFIER = 0x80;
-    private static final int HAS_STATISTICS = 0x100;
-
     private static final int INVALIDATION_BYTES = 16;
     private static final int PREPARE_MAGIC = 0x57F94534;
     /** The limit GIDSIZE, with the NUL at the end. */
@@ -49,13 +42,13 @@ final class XactReader {
 
     /** Returns null for an unknown operation. */
     static @Nullable MainData read(WalRecord record, Fields in) {
-        return switch (record.operation() & OPERATION) {
-            case COMMIT, COMMIT_PREPARED -> new XactData.Commit(completion(record, in));
-            case ABORT, ABORT_PREPARED -> new XactData.Abort(completion(record, in));
+        return switch (XactOperation.of(record)) {
+            case COMMIT -> new XactData.Commit(completion(record, in));
+            case ABORT -> new XactData.Abort(completion(record, in));
             case PREPARE -> prepare(in);
             case ASSIGNMENT -> new XactData.Assignment(in.unsigned("xid"), in.passArray("subtransactions", 4));
             case INVALIDATIONS -> new XactData.Invalidations(in.passArray("invalidations", INVALIDATION_BYTES));
-            default -> null;
+            case UNKNOWN, NONE -> null;
         };
     }
 
@@ -65,8 +58,15 @@ final class XactReader {
         if ((flags & HAS_DATABASE) != 0) {
             in.skip("database", 8);
         }
-        List<Long> subtransactions =
-                (flags & HAS_SUBTRANSACTIONS) != 0 ? in.unsignedArray("subtransactions") : List.of();
+        Subtransactions subtransactions =
+                (flags & HAS_SUBTRANSACTIONS) != 0 ? in.subtransactions("subtransactions") : Subtransactions.NONE;
+        LongEnd shortened = record.longEnd();
+        if (shortened != null) {
+            if (shortened.isCutOff()) {
+                throw new Fields.Malformed("a list is cut off");
+            }
+            subtransactions = shortened.subtransactions();
+        }
         List<RelFileLocator> relations = (flags & HAS_RELATIONS) != 0 ? in.relations("dropped relations") : List.of();
         List<XactData.Statistics> statistics =
                 (flags & HAS_STATISTICS) != 0 ? in.statistics("dropped statistics", record.postgresMajor()) : List.of();
@@ -89,7 +89,7 @@ final class XactReader {
         int flags = (record.info() & HAS_FLAGS) != 0 ? in.number("flags") : 0;
         in.skip("database", (flags & HAS_DATABASE) != 0 ? 8 : 0);
         if ((flags & HAS_SUBTRANSACTIONS) != 0) {
-            in.unsignedArray("subtransactions");
+            in.passArray("subtransactions", Integer.BYTES);
         }
         if ((flags & HAS_RELATIONS) != 0) {
             in.relations("dropped relations");

@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.postgres.wal.ReadWal;
+import io.tidemark.pipeline.postgres.wal.Subtransactions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -193,10 +194,13 @@ final class MadeMainDataTest {
                     .putLong(MICROSECONDS - 1_000_000)
                     .array();
 
+            Subtransactions.Builder subtransactions = new Subtransactions.Builder();
+            subtransactions.add(801);
+            subtransactions.add(802);
             assertThat(read(major, XACT, 0xb0, commit))
                     .isEqualTo(new XactData.Commit(new XactData.Completion(
                             TIME,
-                            List.of(801L, 802L),
+                            subtransactions.build(),
                             List.of(new RelFileLocator(1663, 5, 16432), new RelFileLocator(1664, 0, 1262)),
                             List.of(new XactData.Statistics(XactData.Statistics.RELATION, 5, 16430)),
                             1,

@@ -128,14 +128,16 @@ final class MainDataTest {
     }
 
     @Test
-    void incompleteMainData_stillHasTheTime() {
+    void commitThatCannotBeRead_stillCounts_andHasItsTime() {
         MadeWal made = MadeWal.ofDefaults();
         byte[] commit = new byte[2 << 20];
         made.record(1, 0x00, commit);
         WalRecord record = ReadWal.of(made).records().get(0);
 
         assertThat(RecordTime.of(record)).hasValue(Instant.parse("2000-01-01T00:00:00Z"));
-        assertThat(((NotRead) MainData.of(record)).reason()).isEqualTo(NotRead.Reason.TOO_LONG);
+        assertThat(((NotRead) MainData.of(record)).reason()).isEqualTo(NotRead.Reason.MALFORMED);
+        assertThat(EndRecord.commit(record))
+                .hasValueSatisfying(end -> assertThat(end.hasAllRemovals()).isFalse());
     }
 
     private static String words(XlogData data) {

@@ -4,10 +4,10 @@ import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.TdeOperation;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.heap.InvalidDatabase;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
 import io.tidemark.pipeline.postgres.wal.rmgr.TdeData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -110,14 +110,13 @@ record ReplayedChange(Kind kind, long owner, long number) {
     }
 
     private static List<ReplayedChange> removals(WalRecord record) {
-        if (!record.isMainDataWhole()) {
-            return List.of(Kind.MANY_RELATIONS.any());
-        }
-        return MainData.of(record) instanceof XactData.Commit commit
-                ? commit.completion().droppedRelations().stream()
-                        .map(file -> Kind.RELATION.of(file.database(), file.relation()))
-                        .toList()
-                : List.of();
+        return EndRecord.commit(record)
+                .map(commit -> commit.hasAllRemovals()
+                        ? commit.completion().droppedRelations().stream()
+                                .map(file -> Kind.RELATION.of(file.database(), file.relation()))
+                                .toList()
+                        : List.of(Kind.MANY_RELATIONS.any()))
+                .orElse(List.of());
     }
 
     private static List<ReplayedChange> keys(WalRecord record) {

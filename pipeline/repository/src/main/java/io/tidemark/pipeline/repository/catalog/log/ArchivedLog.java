@@ -212,7 +212,7 @@ public final class ArchivedLog {
                 > (long) RUNS_AT_ONCE * size.segmentsPerLogId();
         return Flux.fromIterable(spans)
                 .transform(inTurn(span -> Flux.fromStream(() -> span.runs(size, order)), 1))
-                .transform(sideBySideInOrder(run -> known(run, question, isLong), RUNS_AT_ONCE, 1))
+                .transform(sideBySideInOrder(run -> known(run, LongEnds.widened(question), isLong), RUNS_AT_ONCE, 1))
                 .transform(inTurn(run -> segments(run, order, question), 1))
                 .filter(found -> question.mayBeIn(found.facts()));
     }
@@ -248,17 +248,19 @@ public final class ArchivedLog {
     private Flux<SegmentLog> segments(KnownRun run, LogSpan.Order order, LogQuestion question) {
         return Flux.fromStream(() -> run.span().names(size, order))
                 .filter(segment -> {
-                    IndexLine known = run.segments().get(segment);
+                    SegmentLog known = run.log(segment, size);
                     return listed.test(segment)
                             && (known == null
                                     ? run.mayExist().test(segment) && asked.test(segment)
-                                    : question.mayBeIn(known.log().facts()));
+                                    : LongEnds.mayAnswer(question, known));
                 })
+                .transform(sideBySideInOrder(segment -> described(segment, run.log(segment, size)), AT_ONCE, 1))
                 .transform(sideBySideInOrder(
-                        segment -> described(segment, run.segments().get(segment)), AT_ONCE, 1))
-                .transform(sideBySideInOrder(
-                        described -> described.whole.onErrorResume(
-                                ArchivedLog::isOneObjects, why -> passOver(described.segment, why)),
+                        described -> described
+                                .whole
+                                .filter(found -> LongEnds.mayAnswer(question, found))
+                                .flatMap(this::withLongEnds)
+                                .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(described.segment, why)),
                         READ_AT_ONCE,
                         1));
     }
@@ -267,11 +269,11 @@ public final class ArchivedLog {
     private record Described(WalSegmentName segment, Mono<SegmentLog> whole) {}
 
     /** Returns empty if the segment is missing. */
-    private Mono<Described> described(WalSegmentName segment, @Nullable IndexLine known) {
-        return known != null && known.log().facts().cut().isEmpty()
-                ? Mono.just(new Described(segment, Mono.just(known.log())))
+    private Mono<Described> described(WalSegmentName segment, @Nullable SegmentLog known) {
+        return known != null && known.facts().cut().stream().allMatch(LogFacts.Part.UNSEEN_ENDS::equals)
+                ? Mono.just(new Described(segment, Mono.just(known)))
                 : segments.find(segment)
-                        .map(form -> new Described(segment, of(segment, form)))
+                        .map(form -> new Described(segment, of(segment, form, any -> true)))
                         .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
                         .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(segment, why));
     }
@@ -320,17 +322,55 @@ public final class ArchivedLog {
      * segment is missing.
      */
     public Mono<SegmentLog> of(WalSegmentName segment) {
-        return segments.find(segment).flatMap(form -> of(segment, form));
+        return segments.find(segment)
+                .flatMap(form -> of(segment, form, any -> true))
+                .flatMap(this::withLongEnds);
     }
 
-    private Mono<SegmentLog> of(WalSegmentName segment, SegmentForm form) {
+    /** Adds the long commits and aborts that the metadata may lack. */
+    private Mono<SegmentLog> withLongEnds(SegmentLog found) {
+        if (!found.facts().isCut(LogFacts.Part.LONG_ENDS)) {
+            return withLastRecord(found);
+        }
+        WalSegmentName segment = found.segment();
+        Predicate<LogFacts> isComplete = facts -> !facts.isCut(LogFacts.Part.LONG_ENDS);
+        return segments.find(segment.next(size))
+                .flatMap(next -> Mono.justOrEmpty(LogFactsField.of(next.facts())))
+                .onErrorComplete(Unreadable::isAboutOneObject)
+                .map(next -> LongEnds.before(next, found))
+                .filter(cleared -> isComplete.test(cleared.facts()))
+                .switchIfEmpty(segments.find(segment).flatMap(form -> of(segment, form, isComplete)))
+                .flatMap(this::withLastRecord);
+    }
+
+    /** The result depends on later segments, which may still come, so it does not go into the index. */
+    private Mono<SegmentLog> withLastRecord(SegmentLog found) {
+        if (!found.facts().isCut(LogFacts.Part.LONG_RECORD)) {
+            return Mono.just(found);
+        }
+        LogInspector last = new LogInspector();
+        return records(found.segment(), record -> {
+                    if (record.end().isAfter(found.segment().end(size))) {
+                        last.accept(record);
+                    }
+                })
+                .then(Mono.fromSupplier(() -> found.with(found.facts()
+                        .without(LogFacts.Part.LONG_RECORD)
+                        .with(LogFacts.Part.ENDS)
+                        .with(LogFacts.Part.REMOVALS)
+                        .and(last.facts(List.of()).with(LogFacts.Part.ENDS), Integer.MAX_VALUE))));
+    }
+
+    /** @param isEnough says whether stored results are used */
+    private Mono<SegmentLog> of(WalSegmentName segment, SegmentForm form, Predicate<LogFacts> isEnough) {
         Facts facts = form.facts();
         // Two nodes may have archived different WAL under one name. Only `wal convert` compares their encrypted
         // segments.
         boolean indexed = isNormal(segment) && !form.isEncrypted() && !form.isUnfinished();
         Instant archived = archived(segment, facts);
-        return Mono.justOrEmpty(LogFactsField.of(facts))
-                .switchIfEmpty(Mono.defer(() -> indexed ? index.segment(segment, archived) : Mono.empty()))
+        return Mono.justOrEmpty(LogFactsField.of(facts).filter(isEnough))
+                .switchIfEmpty(Mono.defer(
+                        () -> indexed ? index.segment(segment, archived).filter(isEnough) : Mono.empty()))
                 .map(found -> new SegmentLog(segment, archived, found))
                 .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isUnfinished()
                         ? inspected(segment)
@@ -360,7 +400,7 @@ public final class ArchivedLog {
     /** @param movedCatalogs as for {@link WalReader} */
     public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return new SegmentRecords(segment, size, TimelineHistory.assumed(segment.timeline()), WalReader.MAIN_DATA_BYTES)
-                .read(segments.contentWithNext(segment, size), records, movedCatalogs);
+                .read(segments.contentFrom(segment, size), records, movedCatalogs);
     }
 
     /** Does the same, but a segment that cannot be read or decrypted is no error: {@link #unreadable} then names it. */

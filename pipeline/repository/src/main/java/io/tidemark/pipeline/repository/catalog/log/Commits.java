@@ -15,8 +15,7 @@ import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.stage.SegmentRecords;
@@ -112,8 +111,8 @@ public final class Commits {
     }
 
     private void add(WalRecord record) {
-        if (!record.start().lsn().isBefore(from) && MainData.of(record) instanceof XactData.Commit commit) {
-            Instant time = commit.completion().time();
+        Instant time = EndRecord.commit(record).map(EndRecord::time).orElse(null);
+        if (time != null && !record.start().lsn().isBefore(from)) {
             count++;
             first = first == null ? time : first;
             latest = latest == null || time.isAfter(latest) ? time : latest;

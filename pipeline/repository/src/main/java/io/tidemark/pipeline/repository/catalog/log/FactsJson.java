@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes and reads {@link LogFacts} as JSON, for a segment's facts and for the index. Empty fields are left out. */
 final class FactsJson {
+    /** Releases that left out long commits and aborts did not write this member. */
+    private static final String ANY_LENGTH = "anyLength";
+
     private FactsJson() {}
 
     static JsonObject write(LogFacts facts) {
         JsonObject json = new JsonObject();
         json.addProperty("records", facts.records());
+        json.addProperty(ANY_LENGTH, 1);
         LogFacts.XidRange xids = facts.xids();
         if (xids != null) {
             json.add("xids", numbers(List.of(xids.least(), xids.greatest())));
@@ -81,7 +85,7 @@ final class FactsJson {
     /** @throws IllegalArgumentException for anything that no version writes */
     static LogFacts read(JsonObject json) {
         try {
-            return new LogFacts(
+            LogFacts facts = new LogFacts(
                     json.get("records").getAsLong(),
                     json.get("xids") instanceof JsonArray xids
                             ? new LogFacts.XidRange(
@@ -141,6 +145,7 @@ final class FactsJson {
                             .toList(),
                     cut(json),
                     json.get("changed") instanceof JsonObject changed ? changed(changed) : ChangedFiles.UNKNOWN);
+            return json.has(ANY_LENGTH) ? facts : LongEnds.ofEarlierRelease(facts);
         } catch (IllegalArgumentException refused) {
             throw refused;
         } catch (RuntimeException refused) {

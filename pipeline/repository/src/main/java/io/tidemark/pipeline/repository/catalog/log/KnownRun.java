@@ -2,9 +2,11 @@ package io.tidemark.pipeline.repository.catalog.log;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -15,6 +17,17 @@ import reactor.core.publisher.Mono;
 record KnownRun(LogSpan span, Map<WalSegmentName, IndexLine> segments, Predicate<WalSegmentName> mayExist) {
     static KnownRun unknown(LogSpan span) {
         return new KnownRun(span, Map.of(), any -> true);
+    }
+
+    /** Returns what the index says about a segment; null if it does not know the segment. */
+    @Nullable
+    SegmentLog log(WalSegmentName segment, WalSegmentSize size) {
+        IndexLine own = segments.get(segment);
+        if (own == null || !own.log().facts().isCut(LogFacts.Part.LONG_ENDS)) {
+            return own == null ? null : own.log();
+        }
+        IndexLine next = segments.get(segment.next(size));
+        return next == null ? own.log() : LongEnds.before(next.log().facts(), own.log());
     }
 
     /**

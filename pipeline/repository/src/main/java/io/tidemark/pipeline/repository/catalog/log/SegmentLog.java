@@ -9,4 +9,8 @@ import java.time.Instant;
  *
  * @param archived when it was archived; everything in it was committed before
  */
-public record SegmentLog(WalSegmentName segment, Instant archived, LogFacts facts) {}
+public record SegmentLog(WalSegmentName segment, Instant archived, LogFacts facts) {
+    SegmentLog with(LogFacts other) {
+        return new SegmentLog(segment, archived, other);
+    }
+}

@@ -9,11 +9,10 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalReader;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
+import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
-import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
-import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
@@ -36,7 +35,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -75,11 +73,17 @@ public record WalTimes(ArchivedLog log) {
 
     /** @param way the spans of one path, the oldest first */
     public Optional<Instant> lastCommit(List<LogSpan> way) {
-        return inLastPieces(way, XactData.Commit.class::isInstance).or(() -> last(way, facts -> List.of()));
+        return inLastPieces(way, record -> EndRecord.commit(record).map(EndRecord::time))
+                .or(() -> last(way, facts -> List.of()));
     }
 
     Optional<Instant> lastCommitOrRestorePoint(List<LogSpan> way) {
-        return inLastPieces(way, data -> data instanceof XactData.Commit || data instanceof XlogData.RestorePoint)
+        return inLastPieces(
+                        way,
+                        record -> RecordTime.of(record)
+                                .filter(time -> EndRecord.of(record)
+                                        .map(EndRecord::isCommit)
+                                        .orElse(true)))
                 .or(() -> last(way, LogFacts::restorePoints));
     }
 
@@ -113,7 +117,7 @@ public record WalTimes(ArchivedLog log) {
     }
 
     /** A segment that is only streamed may have thousands of pieces, so its last ones are read first. Empty if they do not have the answer. */
-    private Optional<Instant> inLastPieces(List<LogSpan> way, Predicate<Object> wanted) {
+    private Optional<Instant> inLastPieces(List<LogSpan> way, Function<WalRecord, Optional<Instant>> wanted) {
         if (way.isEmpty()) {
             return Optional.empty();
         }
@@ -132,14 +136,15 @@ public record WalTimes(ArchivedLog log) {
     }
 
     private static Mono<Instant> latest(
-            StreamedSegments streamed, StreamedSegments.Cover cover, int pieces, Predicate<Object> wanted) {
+            StreamedSegments streamed,
+            StreamedSegments.Cover cover,
+            int pieces,
+            Function<WalRecord, Optional<Instant>> wanted) {
         List<Instant> times = new ArrayList<>();
         WalReader reader = new WalReader(
-                cover.segment(), TimelineHistory.assumed(cover.segment().timeline()), record -> {
-                    if (wanted.test(MainData.of(record))) {
-                        RecordTime.of(record).ifPresent(times::add);
-                    }
-                });
+                cover.segment(),
+                TimelineHistory.assumed(cover.segment().timeline()),
+                record -> wanted.apply(record).ifPresent(times::add));
         return streamed.read(cover.pieces().get(0))
                 .flatMap(first -> Mono.justOrEmpty(reader.beginAt(
                         cover.pieces().get(cover.pieces().size() - pieces).start(), first)))

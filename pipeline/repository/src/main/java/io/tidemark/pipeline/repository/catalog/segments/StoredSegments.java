@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.Resumption;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.repository.stage.SegmentRecords;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
@@ -239,13 +240,9 @@ public final class StoredSegments {
         }
     }
 
-    /**
-     * Emits a segment and then the next one, in which its last record may end. The next one is left out if it is missing. Its
-     * errors come only if the subscriber reads so far.
-     */
-    public Flux<ByteBuf> contentWithNext(WalSegmentName segment, WalSegmentSize size) {
-        return content(segment, size)
-                .concatWith(content(segment.next(size), size).onErrorComplete(ObjectMissing.class));
+    /** Emits a segment and then the later ones, in which its last record may end. Their errors come only if the subscriber reads so far. */
+    public Flux<ByteBuf> contentFrom(WalSegmentName segment, WalSegmentSize size) {
+        return SegmentRecords.following(segment, one -> one.next(size), one -> content(one, size));
     }
 
     /** Emits the contents of a segment's {@code .partial} files. Two servers may have archived different ones. */
