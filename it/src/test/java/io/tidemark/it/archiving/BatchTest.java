@@ -154,6 +154,16 @@ final class BatchTest {
     }
 
     @Test
+    void segmentsThatAServerWithPgTdeGetsInPlain_doNotWaitOnItsDisk() throws Exception {
+        release(serverWithBacklog(Cluster.encrypted(environment)));
+        Path seen = cluster().newDirectory("seen");
+        PostgresServer restored = restoredWith("cp " + RECEIPTS + "/*/*.wal " + seen + " 2>/dev/null; ", "--plain-wal");
+
+        assertThat(cluster().recovered(restored)).isEqualTo(ledger.last().state());
+        assertThat(filesIn(seen)).isEmpty();
+    }
+
+    @Test
     void waitingSegmentThatWasDamaged_isFetchedAgain() throws Exception {
         release(serverWithBacklog(Cluster.of(environment)));
         String damaged = backlog.get(BACKLOG / 2);

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalOperations;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.backup.BackupOperation;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
@@ -23,7 +24,6 @@ import io.tidemark.pipeline.maintenance.expire.ExpiryVerdict;
 import io.tidemark.pipeline.maintenance.verify.VerifyOperation;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
@@ -90,9 +90,7 @@ public final class Cluster {
                     .fetchStrictly(new FetchRequest(
                             file,
                             destination,
-                            null,
-                            ChosenBranch.in(origin.directory()),
-                            null,
+                            RecoveryRules.read(origin.directory(), null, null, null),
                             origin.branchPoints(file.timeline()))));
             if (answer instanceof Answer.InDoubt doubt) {
                 throw Exceptions.propagate(doubt.why());

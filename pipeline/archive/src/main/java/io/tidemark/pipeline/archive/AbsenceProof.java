@@ -71,7 +71,7 @@ final class AbsenceProof {
      * not absent.
      */
     private Optional<Answer> neededByRestore() {
-        WalSegmentName through = request.through();
+        WalSegmentName through = request.rules().through();
         return through != null && isNeededBy(through)
                 ? Optional.of(new Answer.InDoubt(
                         repository.name(),
@@ -148,7 +148,7 @@ final class AbsenceProof {
     }
 
     private BackupNeeds.Unreadable unreadable() {
-        return request.through() == null ? BackupNeeds.Unreadable.DOUBT : BackupNeeds.Unreadable.PASSED_OVER;
+        return request.rules().through() == null ? BackupNeeds.Unreadable.DOUBT : BackupNeeds.Unreadable.PASSED_OVER;
     }
 
     private Mono<String> laterOnTimeline(WalSegmentName asked) {
@@ -196,7 +196,7 @@ final class AbsenceProof {
             return Mono.just(false);
         }
         SealedObjects objects = repository.objects();
-        Optional<String> chosen = request.branch().sha256Of(timeline + ".history");
+        Optional<String> chosen = request.rules().branch().sha256Of(timeline + ".history");
         return StoredHistory.orNone(objects, system, timeline)
                 .filter(stored -> !stored.ancestors().isEmpty() && !later.descendsFrom(stored))
                 .filterWhen(stored -> chosen.isEmpty()

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.failure.Detour;
 import io.tidemark.pipeline.keys.tde.TdeDirectory;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
@@ -19,9 +20,7 @@ import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.stage.RewriteWal;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -36,12 +35,6 @@ import reactor.core.scheduler.Scheduler;
  * every other data directory the WAL stays as it is.
  */
 final class ReplayRewriting {
-    /** The files in which a restore leaves its rules, from the data directory. */
-    static final List<Path> RULE_FILES = List.of(
-            Path.of(TdeFiles.DIRECTORY, ReplayRewrite.FILE),
-            Path.of(TdeFiles.DIRECTORY, RestoredKeyRules.FILE),
-            Path.of(RestoredTablespaces.FILE));
-
     private final Origin origin;
     private final ServerKeys server;
     private final SecureRandom random;
@@ -183,6 +176,6 @@ final class ReplayRewriting {
 
     /** Returns whether a restore has left any rules for rewriting in this data directory. Blocks. */
     static boolean mayRewrite(Origin origin) {
-        return RULE_FILES.stream().map(origin.directory()::resolve).anyMatch(Files::exists);
+        return RecoveryRules.REWRITING.stream().map(origin.directory()::resolve).anyMatch(Files::exists);
     }
 }

@@ -128,7 +128,7 @@ final class RepositorySearch implements WalFileReader.Receiver {
 
     private Mono<Answer> deliverInherited() {
         return request.file() instanceof WalFileName.History history
-                        && request.branch().sha256Of(history.toString()).isEmpty()
+                        && request.rules().branch().sha256Of(history.toString()).isEmpty()
                 ? InheritedHistory.of(repository.objects(), origin.system(), history.timeline())
                         .flatMap(found -> Mono.fromCallable(() -> found.waitsIn(origin.directory(), history))
                                 .subscribeOn(files)
@@ -145,11 +145,12 @@ final class RepositorySearch implements WalFileReader.Receiver {
         }
         ObjectName normal = normalName();
         if (request.file() instanceof WalFileName.Segment segment
-                && request.branch().endsBefore(segment.name())) {
+                && request.rules().branch().endsBefore(segment.name())) {
             // A file of this name belongs to a branch that the restore did not choose.
             return Mono.just(new Answer.Absent());
         }
-        Optional<String> chosen = request.branch().sha256Of(request.file().toString());
+        Optional<String> chosen =
+                request.rules().branch().sha256Of(request.file().toString());
         if (chosen.isPresent()) {
             return deliverOfBranch(normal, chosen.get());
         }
@@ -159,7 +160,8 @@ final class RepositorySearch implements WalFileReader.Receiver {
 
     /** Tries only the object with a segment's own name. Empty if more must be looked at. */
     Mono<Answer> deliverIfOrdinary() {
-        return request.file() instanceof WalFileName.Segment && request.branch().isNone()
+        return request.file() instanceof WalFileName.Segment
+                        && request.rules().branch().isNone()
                 ? answer(reader().readExactly(normalName())).onErrorComplete(Unreadable::isDamaged)
                 : Mono.empty();
     }
@@ -167,7 +169,7 @@ final class RepositorySearch implements WalFileReader.Receiver {
     /** AES-GCM and the checksum of Zstandard prove the content. Only a branch is chosen by its digest. */
     @Override
     public boolean needsDigest() {
-        return !request.branch().isNone();
+        return !request.rules().branch().isNone();
     }
 
     private WalFileReader reader() {

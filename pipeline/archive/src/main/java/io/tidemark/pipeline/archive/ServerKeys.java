@@ -151,14 +151,18 @@ public final class ServerKeys {
                 .orElse(false);
     }
 
-    /** Returns whether pg_tde encrypts every byte of a segment. That needs no key. Blocks. */
-    boolean encryptsAllOf(WalSegmentName segment) {
-        return read().walKeys()
-                .map(keys -> WalRangeTable.locked(keys)
-                        .part(start(segment), origin.segmentSize().bytes()))
-                .filter(part -> part.at(start(segment)).isPresent()
-                        && part.ranges().stream().allMatch(range -> range.encryption() == Encryption.ENCRYPTED))
-                .isPresent();
+    /**
+     * Returns whether a segment may be written before the server asks for it. If the server has pg_tde, every byte must be encrypted: no
+     * plain WAL waits on its disk. That needs no key. Blocks.
+     */
+    boolean mayWaitOnDisk(WalSegmentName segment) {
+        return Files.notExists(origin.directory().resolve(TdeFiles.DIRECTORY))
+                || read().walKeys()
+                        .map(keys -> WalRangeTable.locked(keys)
+                                .part(start(segment), origin.segmentSize().bytes()))
+                        .filter(part -> part.at(start(segment)).isPresent()
+                                && part.ranges().stream().allMatch(range -> range.encryption() == Encryption.ENCRYPTED))
+                        .isPresent();
     }
 
     private WalLocation start(WalSegmentName segment) {

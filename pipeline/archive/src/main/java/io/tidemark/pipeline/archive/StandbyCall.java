@@ -145,7 +145,8 @@ final class StandbyCall {
             return List.of();
         }
         if (request.isPlanned()) {
-            return List.of(new Lack("the restore has seen WAL up to " + request.through(), end, null));
+            return List.of(
+                    new Lack("the restore has seen WAL up to " + request.rules().through(), end, null));
         }
         Lsn replayed = state().replayed().isValid() ? state().replayed() : has.least();
         List<Lack> lacks = lag().after(replayed, has.most(), 1);

@@ -78,7 +78,7 @@ final class UnfinishedSegment {
         }
         WalSegmentName segment = asked.name();
         Lsn start = segment.start(origin.segmentSize());
-        Lsn planned = request.streamed();
+        Lsn planned = request.rules().streamed();
         Lsn needed = planned != null
                         && planned.alignedDown(origin.segmentSize().bytes()).equals(start)
                 ? planned

@@ -205,12 +205,16 @@ public final class WalFetcher {
         if (isLeftOut(request)) {
             return Mono.just(false);
         }
-        return questions
-                .inTurn(repository -> repository
+        return Mono.fromCallable(
+                        () -> server.mayWaitOnDisk(request.file().segment().orElseThrow()))
+                .subscribeOn(files)
+                .onErrorReturn(Exception.class, false)
+                .filter(isAllowed -> isAllowed)
+                .flatMapMany(allowed -> questions.inTurn(repository -> repository
                         .useLately(opened -> questions
                                 .search(opened, request, found -> delivery.writeAhead(found, request))
                                 .deliverIfFound())
-                        .onErrorResume(Exception.class, error -> Mono.empty()))
+                        .onErrorResume(Exception.class, error -> Mono.empty())))
                 .any(answer -> answer instanceof Answer.Found);
     }
 

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
@@ -43,12 +43,12 @@ final class WritingAhead {
     private final SecureRandom random;
 
     /**
-     * Everything besides the archive that decides which bytes a server gets for a segment.
+     * What a file was written for.
      *
-     * @param content of the small files that say how WAL is rewritten and encrypted, as far as they exist
-     * @param hasPgTde whether the data directory has pg_tde's directory
+     * @param content of those files of the rules that exist
      */
-    record Conditions(WalSegmentName segment, RunningServer.Run run, Map<Path, ByteBuffer> content, boolean hasPgTde) {}
+    record Conditions(
+            WalSegmentName segment, RunningServer.Run run, RecoveryRules rules, Map<Path, ByteBuffer> content) {}
 
     /** @param freeBytes of the file system that has {@code pg_wal} */
     WritingAhead(Origin origin, ServerKeys server, LongSupplier freeBytes, Scheduler files, SecureRandom random) {
@@ -63,7 +63,7 @@ final class WritingAhead {
     Optional<AheadFile> begin(FetchRequest request) throws IOException {
         return conditions(request)
                 .filter(now -> isWholeForServer(request.file()))
-                .filter(now -> !now.hasPgTde() || server.encryptsAllOf(now.segment()))
+                .filter(now -> server.mayWaitOnDisk(now.segment()))
                 // A file that has to give way as soon as it is written would be fetched twice.
                 .filter(now -> hasRoomBeside(LEAST_FREE_SEGMENTS / 2))
                 .map(now -> new AheadFile(newName(), this, now, files));
@@ -96,12 +96,13 @@ final class WritingAhead {
             return Optional.empty();
         }
         Map<Path, ByteBuffer> content = new HashMap<>();
-        read(Path.of(TdeFiles.DIRECTORY, TdeFiles.WAL_KEYS), content);
-        for (Path rules : ReplayRewriting.RULE_FILES) {
-            read(rules, content);
+        for (Path file : request.rules().files()) {
+            // The rules hold the branch itself, whose file may be large.
+            if (!file.equals(request.rules().branchFile())) {
+                read(file, content);
+            }
         }
-        boolean hasPgTde = !Files.notExists(origin.directory().resolve(TdeFiles.DIRECTORY));
-        return Optional.of(new Conditions(segment.name(), run.get(), content, hasPgTde));
+        return Optional.of(new Conditions(segment.name(), run.get(), request.rules(), content));
     }
 
     private void read(Path file, Map<Path, ByteBuffer> content) throws IOException {

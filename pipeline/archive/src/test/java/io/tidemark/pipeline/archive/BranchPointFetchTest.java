@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
@@ -189,9 +190,7 @@ final class BranchPointFetchTest {
         return new FetchRequest(
                 new WalFileName.Segment(name),
                 Path.of("pg_wal", "RECOVERYXLOG"),
-                null,
-                ChosenBranch.none(),
-                planned,
+                new RecoveryRules(null, planned, ChosenBranch.none()),
                 bench.origin().branchPoints(name.timeline()));
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
@@ -166,9 +167,7 @@ final class StreamedFetchTest {
         FetchRequest planned = new FetchRequest(
                 new WalFileName.Segment(NAME),
                 Path.of("pg_wal", "RECOVERYXLOG"),
-                null,
-                ChosenBranch.none(),
-                NAME.start(SIZE).plus(HALF),
+                new RecoveryRules(null, NAME.start(SIZE).plus(HALF), ChosenBranch.none()),
                 BranchPoints.none());
 
         assertThat(why(bench.fetcher().fetch(planned).block())).contains("--streamed");

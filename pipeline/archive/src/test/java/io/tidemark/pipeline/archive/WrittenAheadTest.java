@@ -97,7 +97,7 @@ final class WrittenAheadTest {
                         TimelineId.FIRST,
                         WalSegmentName.parse(SEGMENT).start(bench.segmentSize).plus(8192))));
 
-        requireRefused(written(SEGMENT), new FetchRequest(whole.file(), RECOVERED, null, whole.branch(), null, left));
+        requireRefused(written(SEGMENT), new FetchRequest(whole.file(), RECOVERED, whole.rules(), left));
     }
 
     /** That destination may be on another file system, and nobody would make the file durable. */
@@ -260,6 +260,20 @@ final class WrittenAheadTest {
         }
         Files.delete(bench.data.resolve("pg_tde/wal_keys"));
         requireInMemory(ENCRYPTED);
+    }
+
+    @Test
+    void segmentThatAServerWithPgTdeGetsInPlain_isNotWrittenByABatch() throws Exception {
+        TdeServer tde = encrypting();
+        Path waiting = Path.of("pg_wal", "waiting.wal");
+        FetchRequest request = request(ENCRYPTED).forSegment(WalSegmentName.parse(ENCRYPTED), waiting);
+
+        tde.freshRange(bench, "00000001000000000000000B").close();
+        assertThat(await(bench.fetcher().aheadIntoFile(request))).isFalse();
+        Files.delete(bench.data.resolve("pg_tde/wal_keys"));
+        assertThat(await(bench.fetcher().aheadIntoFile(request))).isFalse();
+
+        assertThat(bench.data.resolve(waiting)).doesNotExist();
     }
 
     @Test

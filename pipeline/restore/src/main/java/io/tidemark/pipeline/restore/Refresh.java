@@ -7,6 +7,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.ProductVersion;
 import io.tidemark.pipeline.base.config.RepositorySettings;
@@ -173,7 +174,7 @@ final class Refresh {
                 new ServerSetting(
                         "restore_command",
                         new RestoreCommandLine(launcher, () -> options)
-                                .text(List.of(), null, null, ChosenBranch.none()))));
+                                .text(List.of(), new RecoveryRules(null, null, ChosenBranch.none())))));
         ClusterPorts.ofConnection(cluster).ifPresent(port -> settings.add(new ServerSetting("port", port.toString())));
         return settings;
     }

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.cli.archive;
 
 import static io.tidemark.pipeline.base.control.Await.await;
-import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -10,6 +9,7 @@ import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.WalOperations;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
 import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.base.config.ClusterSettings;
@@ -204,8 +204,7 @@ public final class ArchiveGetCommand implements Verb {
             next.batchUnlessDaemon(
                     done.origin(),
                     context.configuration().archiveGet().deadline(),
-                    batch -> batch.fetchAfter(
-                            done.request(), Path.of(requireNonNullElse(branch, ChosenBranch.FILE)), done.fetcher()));
+                    batch -> batch.fetchAfter(done.request(), done.fetcher()));
         }
         return code;
     }
@@ -245,22 +244,19 @@ public final class ArchiveGetCommand implements Verb {
                 });
     }
 
-    /**
-     * Returns the request for this file. A standby of a restored server may have a restore_command without {@code --branch};
-     * then the file in its data directory says which branch it follows. Blocks.
-     */
+    /** Returns the request for this file. Blocks. */
     private FetchRequest request(Origin origin) {
         WalFileName asked = WalFileName.parse(file)
                 .orElseThrow(() -> new UsageError("'" + file + "' is not a file that PostgreSQL asks for"));
         return new FetchRequest(
                 asked,
                 Path.of(path),
-                through == null ? null : WalSegmentName.parse(through),
-                branch == null
-                        ? ChosenBranch.in(origin.directory())
-                        : ChosenBranch.at(origin.directory().resolve(branch)),
-                streamed == null ? null : position(streamed),
+                RecoveryRules.read(origin.directory(), through(), streamed(), branch),
                 origin.branchPoints(asked.timeline()));
+    }
+
+    private @Nullable WalSegmentName through() {
+        return through == null ? null : WalSegmentName.parse(through);
     }
 
     /** History files are always fetched, because a server that is promoted must see which timelines are taken. */
@@ -278,11 +274,11 @@ public final class ArchiveGetCommand implements Verb {
                 .isPresent();
     }
 
-    private static Lsn position(String text) {
+    private @Nullable Lsn streamed() {
         try {
-            return Lsn.parse(text);
+            return streamed == null ? null : Lsn.parse(streamed);
         } catch (IllegalArgumentException e) {
-            throw new UsageError("--streamed '" + text + "', expected an LSN such as 16/B374D848", e);
+            throw new UsageError("--streamed '" + streamed + "', expected an LSN such as 16/B374D848", e);
         }
     }
 
@@ -294,7 +290,7 @@ public final class ArchiveGetCommand implements Verb {
                     repositories,
                     operations.fetcher(origin, repositories),
                     WalSegmentName.parse(file),
-                    through == null ? null : WalSegmentName.parse(through));
+                    new RecoveryRules(through(), streamed(), ChosenBranch.none()));
         }
     }
 }

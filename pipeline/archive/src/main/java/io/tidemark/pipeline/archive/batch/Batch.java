@@ -11,13 +11,8 @@ import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventLog;
-import io.tidemark.pipeline.keys.tde.TdeFiles;
-import io.tidemark.pipeline.keys.tde.replay.ReplayRewrite;
-import io.tidemark.pipeline.keys.tde.replay.RestoredKeyRules;
-import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.pgwal.ReadyFiles;
-import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,11 +102,9 @@ public final class Batch {
 
     /**
      * Fetches the segments that PostgreSQL will ask for after this one, which is delivered. They are written as the server will
-     * read them: encrypted, if it encrypts its WAL.
-     *
-     * @param branch the file that {@link FetchRequest#branch} comes from, which need not exist
+     * read them: encrypted, if it encrypts its WAL. A server with pg_tde gets no other segments this way.
      */
-    public void fetchAfter(FetchRequest delivered, Path branch, WalFetcher fetcher) throws IOException {
+    public void fetchAfter(FetchRequest delivered, WalFetcher fetcher) throws IOException {
         if (!(delivered.file() instanceof WalFileName.Segment segment)
                 || !delivered.destination().equals(RECOVERED)) {
             return;
@@ -126,14 +119,7 @@ public final class Batch {
         List<String> following = await(fetcher.following(segment.name(), (int) Math.min(MOST_FILES, count))).stream()
                 .map(names -> names.get(0).toString())
                 .toList();
-        List<Path> decidingContent = List.of(
-                branch,
-                Path.of(TdeFiles.DIRECTORY, TdeFiles.WAL_KEYS),
-                Path.of(TdeFiles.DIRECTORY, ReplayRewrite.FILE),
-                Path.of(TdeFiles.DIRECTORY, RestoredKeyRules.FILE),
-                Path.of(RestoredTablespaces.FILE),
-                Path.of(RestoredTimeline.FILE));
-        takeAll(following, decidingContent, name -> {
+        takeAll(following, delivered.rules().files(), name -> {
             FetchRequest request = delivered.forSegment(WalSegmentName.parse(name), receipts.placeOf(name));
             boolean found = await(inTime(fetcher.aheadIntoFile(request)));
             if (found) {

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.archive.request;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
@@ -11,22 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Describes one file that PostgreSQL asks for.
  *
  * @param destination where the file must be written: an absolute path, or one that starts in the data directory
- * @param through the last segment in the plan of the restore. If a file up to this one is missing, that is an error. Null if no
- *     restore has made a plan.
- * @param branch says which content this server needs if a repository has several for one file
- * @param streamed where the WAL of the plan ends, in the segment behind {@code through}. If less is there, that is an error
  * @param branchPoints behind which the WAL of earlier timelines is not delivered
  */
-public record FetchRequest(
-        WalFileName file,
-        Path destination,
-        @Nullable WalSegmentName through,
-        ChosenBranch branch,
-        @Nullable Lsn streamed,
-        BranchPoints branchPoints) {
+public record FetchRequest(WalFileName file, Path destination, RecoveryRules rules, BranchPoints branchPoints) {
     /** Makes a request for which no plan has seen streamed WAL or a change of the timeline. */
     public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through, ChosenBranch branch) {
-        this(file, destination, through, branch, null, BranchPoints.none());
+        this(file, destination, new RecoveryRules(through, null, branch), BranchPoints.none());
     }
 
     /** Makes a request for a server that has not chosen a branch. It gets the content that was archived first. */
@@ -36,8 +25,7 @@ public record FetchRequest(
 
     /** Returns the request of the same server for another segment. */
     public FetchRequest forSegment(WalSegmentName segment, Path otherDestination) {
-        return new FetchRequest(
-                new WalFileName.Segment(segment), otherDestination, through, branch, streamed, branchPoints);
+        return new FetchRequest(new WalFileName.Segment(segment), otherDestination, rules, branchPoints);
     }
 
     /**
@@ -52,7 +40,7 @@ public record FetchRequest(
 
     /** Returns whether the restore has seen the whole segment in a repository, on this timeline or another one. */
     public boolean isPlanned() {
-        WalSegmentName last = through;
+        WalSegmentName last = rules.through();
         return last != null
                 && file.segment()
                         .filter(asked -> asked.withTimeline(last.timeline()).compareTo(last) <= 0)

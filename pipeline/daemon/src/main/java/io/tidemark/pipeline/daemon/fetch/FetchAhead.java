@@ -4,10 +4,11 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.daemon.fetch.Look.Outcome;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
-import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.stage.DurableFile.Admission;
 import io.tidemark.pipeline.runtime.MemoryBudget;
 import io.tidemark.pipeline.runtime.MemoryBudget.Lease;
@@ -64,19 +65,13 @@ final class FetchAhead implements AutoCloseable {
     private final AtomicBoolean hasCleanedUp = new AtomicBoolean();
 
     /**
-     * Everything that decides which content a segment has. Segments that were fetched for one asker are not used for another.
+     * Segments that were fetched for one asker are not used for another.
      *
      * @param repositories that the calls name; empty for all
-     * @param through as in {@link FetchRequest}
-     * @param branch as in {@link FetchRequest}
      */
-    private record Asker(
-            Origin origin,
-            List<String> repositories,
-            @Nullable WalSegmentName through,
-            ChosenBranch branch) {
+    private record Asker(Origin origin, List<String> repositories, RecoveryRules rules) {
         FetchRequest request(WalSegmentName segment, Path destination) {
-            return new FetchRequest(new WalFileName.Segment(segment), destination, through, branch);
+            return new FetchRequest(new WalFileName.Segment(segment), destination, rules, BranchPoints.none());
         }
     }
 
@@ -96,7 +91,7 @@ final class FetchAhead implements AutoCloseable {
      * @param repositories that the call names, and the fetcher asks; empty for all
      */
     Mono<Answer> fetch(Origin origin, List<String> repositories, WalFetcher fetcher, FetchRequest request) {
-        Asker asker = new Asker(origin, List.copyOf(repositories), request.through(), request.branch());
+        Asker asker = new Asker(origin, List.copyOf(repositories), request.rules());
         return Mono.defer(() -> {
             AtomicBoolean found = new AtomicBoolean();
             return calls.run(request.destination(), admission -> answer(asker, fetcher, request, admission))
@@ -112,12 +107,8 @@ final class FetchAhead implements AutoCloseable {
 
     /** See {@link Recoveries#expect}. */
     void expect(
-            Origin origin,
-            List<String> repositories,
-            WalFetcher fetcher,
-            WalSegmentName first,
-            @Nullable WalSegmentName through) {
-        Asker expected = new Asker(origin, List.copyOf(repositories), through, ChosenBranch.none());
+            Origin origin, List<String> repositories, WalFetcher fetcher, WalSegmentName first, RecoveryRules rules) {
+        Asker expected = new Asker(origin, List.copyOf(repositories), rules);
         forget();
         synchronized (this) {
             asker = expected;

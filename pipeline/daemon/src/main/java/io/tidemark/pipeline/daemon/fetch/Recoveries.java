@@ -5,12 +5,12 @@ import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.runtime.MemoryBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -44,13 +44,9 @@ public final class Recoveries implements Disposable {
 
     /** Fetches the first segments of a recovery whose server has not started yet. */
     public void expect(
-            Origin origin,
-            List<String> repositories,
-            WalFetcher fetcher,
-            WalSegmentName first,
-            @Nullable WalSegmentName through) {
+            Origin origin, List<String> repositories, WalFetcher fetcher, WalSegmentName first, RecoveryRules rules) {
         servers.computeIfAbsent(origin.directory(), any -> new FetchAhead(memory, timer))
-                .expect(origin, repositories, fetcher, first, through);
+                .expect(origin, repositories, fetcher, first, rules);
     }
 
     /** Drops the segments that wait. Running calls go on. */

@@ -88,7 +88,12 @@ final class FetchAheadTest {
     @Test
     void firstSegmentsOfARestore_waitInMemoryForItsServer() throws Exception {
         stored(1, 1, 6);
-        ahead.expect(bench.origin(), List.of(), bench.fetcher(), WalSegmentName.parse(segment(1, 1)), null);
+        ahead.expect(
+                bench.origin(),
+                List.of(),
+                bench.fetcher(),
+                WalSegmentName.parse(segment(1, 1)),
+                request(segment(1, 1)).rules());
         await(() -> ahead.waitingSegments() == 4);
         store.names().forEach(store::uproot);
         timer.advanceTimeBy(Duration.ofMinutes(10));

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.draft.Draft;
@@ -66,9 +67,8 @@ final class WayToTarget {
                         draft.path().timeline(), repositories, draft.branch().chosen())
                 : restoreCommand.text(
                         isStandby ? List.of() : repositories,
-                        draft.completeThrough(),
-                        needed,
-                        draft.branch().chosen());
+                        new RecoveryRules(
+                                draft.completeThrough(), needed, draft.branch().chosen()));
         if (streamed != null
                 && !hasNothingToReplay()
                 && draft.replayEnd()

@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.restore.server;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import java.nio.file.Path;
@@ -34,21 +33,9 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
      * Returns the command.
      *
      * @param repositories the repositories that have the WAL of the plan. Only these are asked. Empty for all configured ones
-     * @param through the last segment of the plan. archive-get reports an error if one before it is missing. Null if recovery
-     *     needs no WAL from a repository
-     * @param streamed where the WAL behind that segment ends, which was streamed or is cut at a branch point; null if there is none
-     * @param branch the chosen branch of the WAL. Its description is in the data directory
      */
-    public String text(
-            List<String> repositories, @Nullable WalSegmentName through, @Nullable Lsn streamed, ChosenBranch branch) {
-        List<String> options = new ArrayList<>();
-        if (through != null) {
-            options.addAll(List.of("--through", through.toString()));
-        }
-        if (streamed != null) {
-            options.addAll(List.of("--streamed", streamed.toString()));
-        }
-        return text(repositories, options, branch);
+    public String text(List<String> repositories, RecoveryRules rules) {
+        return text(repositories, List.of(), rules);
     }
 
     /**
@@ -56,10 +43,13 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
      * later timelines, which a standby of the restored server needs.
      */
     public String textWithoutWalOf(TimelineId timeline, List<String> repositories, ChosenBranch branch) {
-        return text(repositories, List.of("--after-timeline", Long.toString(timeline.number())), branch);
+        return text(
+                repositories,
+                List.of("--after-timeline", Long.toString(timeline.number())),
+                new RecoveryRules(null, null, branch));
     }
 
-    private String text(List<String> repositories, List<String> options, ChosenBranch branch) {
+    private String text(List<String> repositories, List<String> options, RecoveryRules rules) {
         List<String> words = new ArrayList<>();
         words.add(launcher.toString());
         words.addAll(configuration.get());
@@ -69,10 +59,7 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
             words.add(repository);
         }
         words.addAll(options);
-        if (!branch.isNone()) {
-            words.add("--branch");
-            words.add(ChosenBranch.FILE);
-        }
+        words.addAll(rules.options());
         StringBuilder text = new StringBuilder();
         for (String word : words) {
             text.append(ShellWord.inServerCommand(word)).append(' ');

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.archive.request.RecoveryRules;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ final class RestoreCommandLineTest {
                 Path.of("/usr/bin/tidemark"),
                 () -> List.of("--config", "/etc/tidemark/tidemark.yaml", "--cluster", "prod"));
 
-        assertThat(line.text(List.of("local", "paris"), THROUGH, null, ChosenBranch.none()))
+        assertThat(line.text(List.of("local", "paris"), new RecoveryRules(THROUGH, null, ChosenBranch.none())))
                 .isEqualTo("/usr/bin/tidemark --config /etc/tidemark/tidemark.yaml --cluster prod archive-get"
                         + " --repository local --repository paris --through 000000010000000000000017 %f \"%p\"");
     }
@@ -31,7 +32,7 @@ final class RestoreCommandLineTest {
     @Test
     void text_withoutArchivedWal_hasNoThrough() {
         assertThat(new RestoreCommandLine(Path.of("/t"), List::of)
-                        .text(List.of("local"), null, null, ChosenBranch.none()))
+                        .text(List.of("local"), new RecoveryRules(null, null, ChosenBranch.none())))
                 .isEqualTo("/t archive-get --repository local %f \"%p\"");
     }
 
@@ -55,7 +56,8 @@ final class RestoreCommandLineTest {
                 "d=%%f");
         RestoreCommandLine line = new RestoreCommandLine(Path.of("/bin/p r%i'nt"), () -> odd);
 
-        List<String> words = shellWords(postgres(line.text(List.of("local"), THROUGH, null, ChosenBranch.none())));
+        List<String> words = shellWords(
+                postgres(line.text(List.of("local"), new RecoveryRules(THROUGH, null, ChosenBranch.none()))));
 
         List<String> expected = new ArrayList<>(List.of("/bin/p r%i'nt"));
         expected.addAll(odd);
