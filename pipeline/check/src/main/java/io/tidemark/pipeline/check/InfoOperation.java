@@ -189,7 +189,7 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
                 moments,
                 packs,
                 notes,
-                keys == Keys.AUDITED ? new KeyAudit().brief(opened, info) : List.of(),
+                keys == Keys.AUDITED ? new KeyAudit().brief(opened, info.systems()) : List.of(),
                 Rehearsals.ifAllowed(opened.objects(), site.clock().instant(), production::isSubjectOf),
                 production,
                 opened.freeBytes(),

@@ -58,7 +58,7 @@ public record OldKeysProbe(CheckedRepository checked, Path dataDirectory, Princi
                     PATIENCE,
                     () -> {
                         new KeyAudit()
-                                .brief(repository, info)
+                                .brief(repository, info.systems())
                                 .forEach(system -> examine(
                                         weighing,
                                         system,

@@ -1,15 +1,14 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import static io.tidemark.pipeline.base.control.Await.sequential;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.repository.catalog.Repository;
-import io.tidemark.pipeline.repository.catalog.damage.BadRecordSearch;
-import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
@@ -22,14 +21,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Knows what can be recovered from each repository, for the page. Repositories are read only while somebody looks at the page,
- * and not often. A request never waits for a repository, and several open pages cost no more than one.
+ * Draws what can be recovered from each repository, for the page. It lists no backups and no WAL: it takes the reading of {@link
+ * RepositoryWatch} from the standing, and adds restore points and drops. That happens only while somebody looks at the page, and not often.
+ * A request never waits for a repository, and several open pages cost no more than one.
  */
 final class MapWatch {
     private static final Duration NOW_AND_THEN = Duration.ofMinutes(1);
@@ -40,10 +40,15 @@ final class MapWatch {
     /** How many of the newest segments are searched for restore points. {@code tidemark timeline} searches all. */
     private static final long SEGMENTS = 2048;
 
+    private static final String UNREADABLE = "The repository cannot be read now. tidemark daemon status says why.";
+    private static final String FIRST = "The repository is being read for the first time. This page will show it soon.";
+    private static final String AGAIN =
+            "The backups have changed, and the repository is being read again. This page will show it soon.";
+
     private final List<Watched> repositories = new ArrayList<>();
 
-    /** Both come from one listing. It may lack what was stored after it had begun. */
-    private record Reading(Instant begun, RecoveryMap map, Outlook outlook) {}
+    /** @param backups those of the reading that the map was drawn from */
+    private record Drawing(RecoveryMap map, List<BackupLabel> backups) {}
 
     /**
      * All that the page shows.
@@ -52,100 +57,46 @@ final class MapWatch {
      */
     record Page(Standing standing, List<RepositoryMap> maps, List<RepositoryMap> damaged) {}
 
-    private record Watched(String cluster, String repository, ClusterHints hints, Survey<Reading> survey) {
-        /** The page shows the standing too, so both get the same rehearsal, and the same recovery window unless that of the map is newer. */
-        private RecoveryMap current(RecoveryMap map, Standing standing) {
-            for (Standing.Cluster own : standing.clusters()) {
-                for (Standing.Repository one : own.repositories()) {
-                    if (own.name().equals(cluster) && one.name().equals(repository) && one.outlook() != null) {
-                        Rehearsals rehearsals = own.rehearsals(one).orNewer(map.rehearsals());
-                        return one.problem() != null || passesDamage(one.span(), map) || isOlder(one, map)
+    /** @param latest the reading that the next map is drawn from */
+    private record Watched(
+            String cluster,
+            String repository,
+            ClusterHints hints,
+            AtomicReference<@Nullable Outlook> latest,
+            Survey<Drawing> survey) {
+        /** The page shows the standing too, so both get the same rehearsal and the same recovery window. */
+        void addTo(Page page, Standing.Cluster own, Standing.Repository one) {
+            Outlook outlook = one.outlook();
+            if (outlook != null) {
+                latest.set(outlook);
+                survey.askIfDue();
+            }
+            Survey.Answer<Drawing> last = survey.last();
+            Drawing drawing = last.answer();
+            String problem = last.problem() == null && one.problem() == null ? null : UNREADABLE;
+            if (outlook == null || drawing == null) {
+                page.maps().add(shown(null, problem == null ? FIRST : problem));
+            } else if (problem == null && !backups(outlook).equals(drawing.backups())) {
+                survey.askNow();
+                page.maps().add(shown(null, AGAIN));
+            } else {
+                RecoveryMap map = drawing.map();
+                Rehearsals rehearsals = own.rehearsals(one).orNewer(map.rehearsals());
+                boolean isDamaged = passesDamage(one.span(), map);
+                RepositoryMap shown = shown(
+                        one.problem() != null || isDamaged
                                 ? map.with(rehearsals)
-                                : map.with(one.production(), one.span(), rehearsals);
-                    }
+                                : map.with(one.production(), one.span(), rehearsals),
+                        problem);
+                page.maps().add(shown);
+                if (isDamaged) {
+                    page.damaged().add(shown);
                 }
             }
-            return map;
         }
 
-        private boolean findsDamage(Standing standing) {
-            Reading reading = survey.last().answer();
-            return reading != null && own(standing).anyMatch(one -> passesDamage(one.span(), reading.map()));
-        }
-
-        private Stream<Standing.Repository> own(Standing standing) {
-            return standing.clusters().stream()
-                    .filter(one -> one.name().equals(cluster))
-                    .flatMap(one -> one.repositories().stream())
-                    .filter(one -> one.name().equals(repository));
-        }
-
-        private static boolean isOlder(Standing.Repository standing, RecoveryMap map) {
-            RecoveryWindow window = standing.span();
-            Instant until = window == null || window.gaps() > 0 ? null : window.until();
-            return until != null
-                    && map.newest().filter(own -> own.until().isAfter(until)).isPresent();
-        }
-
-        /** The map also reads segments that nobody has inspected. If it has found damage there, the page must not promise more. */
-        private static boolean passesDamage(@Nullable RecoveryWindow window, RecoveryMap map) {
-            Instant from = window == null ? null : window.from();
-            Instant until = window == null ? null : window.until();
-            return from != null
-                    && until != null
-                    && map.damage().isEmpty()
-                    && map.ownLanes()
-                            .flatMap(lane -> lane.gaps().stream())
-                            .anyMatch(gap -> gap.cause() != RecoveryMap.Cause.MISSING
-                                    && !from.isAfter(gap.from())
-                                    && !until.isBefore(gap.until()));
-        }
-
-        /** Adds this repository to a page. Where the two readings differ, the newer one counts for both parts. */
-        Standing addTo(Standing standing, List<RepositoryMap> maps) {
-            Survey.Answer<Reading> last = survey.last();
-            Reading reading = last.answer();
-            String problem = last.problem() == null
-                    ? null
-                    : "The repository cannot be read now. tidemark daemon status says why.";
-            if (reading == null) {
-                maps.add(new RepositoryMap(
-                        cluster,
-                        repository,
-                        hints,
-                        null,
-                        problem == null
-                                ? "The repository is being read for the first time. This page will show it soon."
-                                : problem));
-                return standing;
-            }
-            Standing newest = standing.with(cluster, repository, reading.outlook(), reading.begun());
-            boolean isOutdated = problem == null
-                    && own(newest)
-                            .anyMatch(one -> one.listed() != null
-                                    && one.listed().records().isAfter(reading.begun())
-                                    && one.outlook() != null
-                                    && !backups(one.outlook()).equals(backups(reading.outlook())));
-            if (isOutdated) {
-                survey.askNow();
-                maps.add(
-                        new RepositoryMap(
-                                cluster,
-                                repository,
-                                hints,
-                                null,
-                                "The backups have changed, and the repository is being read again. This page will show it soon."));
-            } else {
-                maps.add(new RepositoryMap(cluster, repository, hints, current(reading.map(), newest), problem));
-            }
-            return newest;
-        }
-
-        private static List<BackupLabel> backups(Outlook outlook) {
-            return outlook.systems().stream()
-                    .flatMap(system -> system.keptBackups().stream())
-                    .map(ManifestLine.Header::label)
-                    .toList();
+        private RepositoryMap shown(@Nullable RecoveryMap map, @Nullable String problem) {
+            return new RepositoryMap(cluster, repository, hints, map, problem);
         }
     }
 
@@ -155,44 +106,64 @@ final class MapWatch {
             ClusterHints hints = ClusterHints.of(null, cluster.name(), clusters.size());
             for (Place place : cluster.places()) {
                 ConfiguredRepository repository = place.repository();
-                Mono<Reading> map = Mono.usingWhen(
+                AtomicReference<@Nullable Outlook> latest = new AtomicReference<>();
+                Mono<Drawing> map = Mono.usingWhen(
                                 repository.opening(),
-                                opened -> sequential(
-                                        () -> read(opened, cluster.inUse().get().orElse(null), clock)),
+                                opened -> sequential(() -> draw(opened, requireNonNull(latest.get()), clock)),
                                 opened -> Mono.fromRunnable(opened::close))
                         .subscribeOn(files);
                 repositories.add(new Watched(
                         cluster.name(),
                         repository.name(),
                         hints,
+                        latest,
                         new Survey<>(map, place.directory() == null ? IN_A_BUCKET : NOW_AND_THEN, clock)));
             }
         }
     }
 
-    /** Returns what is known now. If that is old, the repositories are read for the next call. Never blocks. */
+    /** Returns what is known now. If a map is old, it is drawn again for the next call. Never blocks. */
     Page look(Standing standing) {
-        repositories.forEach(watched -> watched.survey().askIfDue());
-        List<RepositoryMap> maps = new ArrayList<>();
-        List<RepositoryMap> damaged = new ArrayList<>();
-        Standing newest = standing;
-        for (Watched watched : repositories) {
-            newest = watched.addTo(newest, maps);
-            if (watched.findsDamage(newest)) {
-                damaged.add(maps.get(maps.size() - 1));
+        Page page = new Page(standing, new ArrayList<>(), new ArrayList<>());
+        for (Standing.Cluster own : standing.clusters()) {
+            for (Standing.Repository one : own.repositories()) {
+                repositories.stream()
+                        .filter(watched -> watched.cluster().equals(own.name())
+                                && watched.repository().equals(one.name()))
+                        .forEach(watched -> watched.addTo(page, own, one));
             }
         }
-        return new Page(newest, maps, damaged);
+        return page;
     }
 
-    private static Reading read(Repository repository, @Nullable LocalSystem local, Clock clock) {
-        Instant begun = clock.instant();
-        RootInfo info = RootInfo.of(repository);
-        return new Reading(
-                begun,
-                RecoveryMapReader.recent(clock, SEGMENTS).of(repository, info, local),
-                Outlook.of(repository.objects(), info.systems(), local, clock.instant(), any -> new BadRecordSearch())
-                        .withNoticeOf(repository));
+    private static Drawing draw(Repository repository, Outlook outlook, Clock clock) {
+        List<Inventory> systems = outlook.systems().stream()
+                .map(system -> system.through(repository.objects()))
+                .toList();
+        return new Drawing(
+                RecoveryMapReader.recent(clock, SEGMENTS).of(repository, systems, outlook.production()),
+                backups(outlook));
+    }
+
+    private static List<BackupLabel> backups(Outlook outlook) {
+        return outlook.systems().stream()
+                .flatMap(system -> system.keptBackups().stream())
+                .map(ManifestLine.Header::label)
+                .toList();
+    }
+
+    /** The map also reads segments that nobody has inspected. If it has found damage there, the page must not promise more. */
+    private static boolean passesDamage(@Nullable RecoveryWindow window, RecoveryMap map) {
+        Instant from = window == null ? null : window.from();
+        Instant until = window == null ? null : window.until();
+        return from != null
+                && until != null
+                && map.damage().isEmpty()
+                && map.ownLanes()
+                        .flatMap(lane -> lane.gaps().stream())
+                        .anyMatch(gap -> gap.cause() != RecoveryMap.Cause.MISSING
+                                && !from.isAfter(gap.from())
+                                && !until.isBefore(gap.until()));
     }
 
     void stop() {

@@ -85,13 +85,6 @@ public record Standing(
             return settings.name();
         }
 
-        private Cluster with(String repository, Outlook outlook, Instant read) {
-            List<Repository> all = repositories.stream()
-                    .map(one -> one.name().equals(repository) ? one.with(outlook, read) : one)
-                    .toList();
-            return new Cluster(settings, wal, failures, fetched, schedule, jobs, all, receiver, keys, unstored, sheet);
-        }
-
         /** Returns the jobs, the backup included. */
         public List<Job> allJobs() {
             return Stream.concat(
@@ -198,27 +191,6 @@ public record Standing(
             @Nullable Listed listed) {
         public Repository {
             errors = Map.copyOf(errors);
-        }
-
-        /** A single look may have asked fewer segments for damage than the repeated ones. */
-        private Repository with(Outlook other, Instant read) {
-            return listed != null && !read.isAfter(listed.wal()) || !other.isExamined()
-                    ? this
-                    : new Repository(
-                            name,
-                            requirement,
-                            files,
-                            bytes,
-                            bytesPerSecond,
-                            errors,
-                            lastArchived,
-                            lastError,
-                            read,
-                            problem,
-                            other,
-                            behind,
-                            freeBytes,
-                            new Listed(read, read, listed != null && listed.hasChanged()));
         }
 
         /** Returns the backups of production that have not expired, also those that do not lead to the newest moment. */
@@ -353,20 +325,6 @@ public record Standing(
         public String name() {
             return cluster == null ? provider : cluster + "/" + provider;
         }
-    }
-
-    /** Returns this standing with another look into a repository, if that is later than its own. */
-    Standing with(String cluster, String repository, Outlook outlook, Instant read) {
-        return new Standing(
-                at,
-                started,
-                memoryBytes,
-                clusters.stream()
-                        .map(one -> one.name().equals(cluster) ? one.with(repository, outlook, read) : one)
-                        .toList(),
-                expiries,
-                range,
-                refused);
     }
 
     public List<Finding> findings(Cluster cluster) {

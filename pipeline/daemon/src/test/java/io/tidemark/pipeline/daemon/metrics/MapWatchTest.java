@@ -3,9 +3,11 @@ package io.tidemark.pipeline.daemon.metrics;
 import static io.tidemark.pipeline.daemon.metrics.Standings.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
+import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import io.tidemark.pipeline.search.timeline.RecoveryMap;
@@ -57,7 +59,7 @@ final class MapWatchTest {
     private static void awaitMap(MapWatch watch) {
         assertThat(Flux.interval(Duration.ofMillis(10))
                         .onBackpressureDrop()
-                        .any(tick -> watch.look(Standings.of(List.of()))
+                        .any(tick -> watch.look(standing(List.of(), null))
                                         .maps()
                                         .get(0)
                                         .map()
@@ -84,7 +86,7 @@ final class MapWatchTest {
         assertThat(opened).hasValue(0);
 
         for (int i = 0; i < 100; i++) {
-            assertThat(watch.look(Standings.of(List.of())).maps())
+            assertThat(watch.look(standing(List.of(), null)).maps())
                     .singleElement()
                     .extracting(RepositoryMap::cluster)
                     .isEqualTo("shop");
@@ -92,12 +94,13 @@ final class MapWatchTest {
         assertThat(opened).hasValue(1);
 
         // The repository is read on another thread, and is not asked again before that has ended.
-        while (String.valueOf(watch.look(Standings.of(List.of())).maps().get(0).problem())
+        while (String.valueOf(
+                        watch.look(standing(List.of(), null)).maps().get(0).problem())
                 .contains("for the first time")) {
             Thread.yield();
         }
         now = now.plus(Duration.ofMinutes(2));
-        assertThat(watch.look(Standings.of(List.of())).maps()).hasSize(1);
+        assertThat(watch.look(standing(List.of(), null)).maps()).hasSize(1);
         assertThat(opened).hasValue(2);
     }
 
@@ -107,7 +110,7 @@ final class MapWatchTest {
         awaitMap(watch);
 
         now = now.plus(Duration.ofMinutes(14));
-        assertThat(watch.look(Standings.of(List.of())).maps()).hasSize(1);
+        assertThat(watch.look(standing(List.of(), null)).maps()).hasSize(1);
 
         assertThat(opened).hasValue(1);
     }
@@ -121,7 +124,7 @@ final class MapWatchTest {
                 clock,
                 Schedulers.immediate());
 
-        assertThat(watch.look(Standings.of(List.of())).maps()).singleElement().satisfies(map -> {
+        assertThat(watch.look(standing(List.of(), null)).maps()).singleElement().satisfies(map -> {
             assertThat(map.map()).isNull();
             assertThat(map.problem()).contains("is being read for the first time");
         });
@@ -157,17 +160,19 @@ final class MapWatchTest {
     }
 
     @Test
-    void topOfThePage_showsTheReadingOfTheMap_ifThatIsNewer() {
+    void map_isDrawnFromTheReadingOfTheStanding_andListsNoWalItself() {
+        MadeWal wal = MadeWal.ofDefaults();
+        wal.commit(700, NOW);
+        archive.put(wal, TimelineId.FIRST);
         now = NOW.plus(Duration.ofMinutes(4));
         MapWatch watch = watch(null);
         awaitMap(watch);
+        Standing standing = standing(List.of(), null);
 
-        MapWatch.Page page = watch.look(standing(List.of(), null));
+        MapWatch.Page page = watch.look(standing);
 
-        assertThat(new StatusPage(page).html())
-                .contains("[no-backup]", "read <time", "streaming")
-                .doesNotContain("skipped");
-        assertThat(page.maps().get(0).map().newest()).isEmpty();
+        assertThat(page.maps().get(0).map().lanes()).isEmpty();
+        assertThat(page.standing()).isEqualTo(standing);
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.tidemark.pipeline.keys.tde.CaptureReader;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.Systems;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
-import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
@@ -77,9 +76,9 @@ public final class KeyAudit {
      * Audits the beginnings of manifests, and the facts of WAL that is stored as found. This is quick enough for an overview.
      * For a system without captures, it costs one listing.
      */
-    public List<AuditedSystem> brief(Repository repository, RootInfo info) {
+    public List<AuditedSystem> brief(Repository repository, List<Inventory> systems) {
         List<AuditedSystem> all = new ArrayList<>();
-        for (Inventory system : info.systems()) {
+        for (Inventory system : systems) {
             SystemAudit audit = new SystemAudit(
                     repository,
                     system.system(),

@@ -60,18 +60,18 @@ public final class RecoveryMapReader {
 
     /** Reads the map. Fails if the store fails. If a single object cannot be read, the map lists that under {@code doubts}. */
     public RecoveryMap of(Repository repository, @Nullable LocalSystem local) {
-        return of(repository, RootInfo.of(repository), local);
+        List<Inventory> listed = RootInfo.of(repository).systems();
+        return of(repository, listed, new SystemLives(repository.objects(), listed).production(local));
     }
 
-    /** Does the same with a listing that the caller has. */
-    public RecoveryMap of(Repository repository, RootInfo info, @Nullable LocalSystem local) {
-        List<AuditedSystem> keys = new KeyAudit().brief(repository, info);
-        Production production = new SystemLives(repository.objects(), info.systems()).production(local);
+    /** Does the same with a listing that the caller has. Its systems must be read through this repository. */
+    public RecoveryMap of(Repository repository, List<Inventory> systems, Production production) {
+        List<AuditedSystem> keys = new KeyAudit().brief(repository, systems);
         List<Lane> lanes = new ArrayList<>();
         List<Doubt> doubts = new ArrayList<>();
         Map<SystemIdentifier, Set<TimelineId>> abandoned = new HashMap<>();
         RecoveryWindow window = null;
-        for (Inventory system : info.systems().stream()
+        for (Inventory system : systems.stream()
                 .sorted(Comparator.comparing(one -> production.is(one.system())))
                 .toList()) {
             WalSegmentSize size = system.segmentSize();
@@ -93,7 +93,7 @@ public final class RecoveryMapReader {
             }
         }
         Instant at = clock.instant();
-        List<String> damage = info.systems().stream()
+        List<String> damage = systems.stream()
                 .flatMap(system -> system.damage().findings().stream())
                 .limit(MOST_DAMAGE)
                 .map(Object::toString)

@@ -89,7 +89,7 @@ public final class PlantedRepository implements AutoCloseable {
 
     /** Returns the result of a brief audit. */
     public List<AuditedSystem> brief() {
-        return new KeyAudit().brief(repository, info());
+        return new KeyAudit().brief(repository, info().systems());
     }
 
     /** Returns the inventory of the repository. */
