@@ -11,8 +11,6 @@ import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.Gate;
 import io.tidemark.it.s3.proxy.HttpHead;
-import io.tidemark.kmip.client.Refusal;
-import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.tools.scratch.PostgresServer;
 import java.sql.Connection;
 import java.util.Set;
@@ -63,13 +61,13 @@ final class OneAnswerTest {
     private record Glacier(Set<String> objects) implements Gate {
 
         @Override
-        public Verdict on(HttpHead request) {
+        public Gate.Verdict on(HttpHead request) {
             boolean isCold = request.method().equals("GET") && objects.stream().anyMatch(request.path()::endsWith);
-            return new Verdict(request, isCold ? new Refusal(403, "InvalidObjectState") : null);
+            return new Gate.Verdict(request, isCold ? new Gate.Refusal(403, "InvalidObjectState") : null);
         }
 
         @Override
-        public @Nullable Refusal onMissing(HttpHead request) {
+        public Gate.@Nullable Refusal onMissing(HttpHead request) {
             return null;
         }
     }

@@ -16,6 +16,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.tidemark.pipeline.base.config.KeyProviderSettings;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.Planning;
@@ -194,6 +196,20 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
+                .check(ALL);
+    }
+
+    @Test
+    void commitsAndAborts_areRecognisedByOneClass() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.tidemark.pipeline.postgres.wal.rmgr")
+                .and()
+                .doNotHaveSimpleName("WalRecordText")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(XactData.Commit.class, XactData.Abort.class)
+                .because("EndRecord also knows those whose main data cannot be read; wal dump only prints that data")
                 .check(ALL);
     }
 
@@ -379,5 +395,30 @@ final class ArchitectureTest {
     private static String topPackage(JavaClass type) {
         String[] parts = type.getPackageName().split("\\.");
         return String.join(".", List.of(parts).subList(0, Math.min(4, parts.length)));
+    }
+
+
+    /**
+     * Only the view adds up the forms of WAL. The classes named here are second opinions, or they write, copy, delete or audit single objects.
+     */
+    @Test
+    void lowLevelReadersOfWal_areUsedInsideTheView() {
+        String catalog = "io.tidemark.pipeline.repository.catalog.";
+        DescribedPredicate<JavaClass> outside = resideOutsideOfPackages(
+                        catalog + ".", tree("archive.receive"), tree("maintenance.verify"))
+                .and(DescribedPredicate.describe(
+                        "are no second opinion, and do not handle single objects",
+                        type -> !type.getName()
+                                .matches(".*\\.(AbsenceProof|RepositorySearch|UnfinishedSegment|Copy|WalExpiry|LockExtension|UnfinishedChanges)(\\$.*)?")));
+        noClasses()
+                .that(outside)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(".*\\.(StreamedSegments|StreamedWal|PieceNames|PartialSegments|WalFileReader|ListedWal)")
+                .orShould()
+                .callConstructorWhere(DescribedPredicate.describe(
+                        "it builds a reader of segments", call -> call.getTargetOwner().isEquivalentTo(StoredSegments.class)))
+                .because("copies of the rules disagree, and users lose rows")
+                .check(ALL);
     }
 }

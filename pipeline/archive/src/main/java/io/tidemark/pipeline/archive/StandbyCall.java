@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.archive.Answer.InDoubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.Lack;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
@@ -145,7 +146,8 @@ final class StandbyCall {
             return List.of();
         }
         if (request.isPlanned()) {
-            return List.of(new Lack("the restore has seen WAL up to " + request.through(), end, null));
+            return List.of(
+                    new Lack("the restore has seen WAL up to " + request.rules().through(), end, null));
         }
         Lsn replayed = state().replayed().isValid() ? state().replayed() : has.least();
         List<Lack> lacks = lag().after(replayed, has.most(), 1);

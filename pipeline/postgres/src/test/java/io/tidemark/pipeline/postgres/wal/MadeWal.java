@@ -51,6 +51,13 @@ public final class MadeWal {
         return new MadeWal(segment, 1 << 20, 8192, 0xD116);
     }
 
+    /** Returns WAL that begins where this one ends, after a switch. */
+    public MadeWal continued() {
+        MadeWal next = new MadeWal(position(), segmentBytes, blockBytes, magic);
+        next.last = last;
+        return next;
+    }
+
     /** WAL of PostgreSQL 17 with blocks of 8 KiB. */
     public static MadeWal from(Lsn segment, int segmentBytes) {
         return new MadeWal(segment, segmentBytes, 8192, 0xD116);
@@ -211,6 +218,35 @@ public final class MadeWal {
                         .putInt(1)
                         .putInt(subtransaction)
                         .array());
+    }
+
+    /** Adds a commit with subtransactions that follow its own ID. Each takes four bytes. */
+    public Lsn longCommit(int xid, Instant time, int subtransactions) {
+        return record(
+                1,
+                0x80,
+                xid,
+                subtransactions(xid, time, subtransactions, 0x2, 0).array());
+    }
+
+    /** Does the same for COMMIT PREPARED, which has the transaction's ID only at its end. */
+    public Lsn longCommitPrepared(int xid, Instant time, int subtransactions) {
+        return record(
+                1,
+                0xb0,
+                0,
+                subtransactions(xid, time, subtransactions, 0x12, 4).putInt(xid).array());
+    }
+
+    private static ByteBuffer subtransactions(int xid, Instant time, int count, int flags, int room) {
+        ByteBuffer commit = little(16 + 4 * count + room)
+                .putLong(timestamp(time))
+                .putInt(flags)
+                .putInt(count);
+        for (int i = 1; i <= count; i++) {
+            commit.putInt(xid + i);
+        }
+        return commit;
     }
 
     public Lsn abort(int xid, Instant time) {

@@ -231,17 +231,24 @@ final class RivalBranchesTest {
         assertThat(plan(latest(wal.second().name(3))).backup()).isEqualTo(new BackupLabel("20261127T020000Z-0a1b2c"));
     }
 
+    /** A server whose WAL is refused never archives last, so later WAL of the other one decides nothing. */
     @Test
-    void rivalsFromBeforeTheBackup_areANote_whereTheOtherServerWentOn() {
+    void rivalsFromBeforeTheBackup_stopTheRestore_alsoWhereTheOtherServerWentOn() {
         wal.second().store(repository, 1, 1, 6);
         wal.first().keepAsRivals(repository, 1, 3, 3);
         backup("20261127T030000Z-0a1b2d", wal.backupOfFirst());
 
-        RestorePlan plan = plan(latest());
+        assertThat(refusal(latest())).hasMessageContaining(FORK);
+    }
 
-        assertThat(plan.through()).contains("000000010000000000000006");
-        assertThat(Note.texts(plan.notes()))
-                .anySatisfy(note -> assertThat(note).contains("written twice, from 0/300000"));
+    @Test
+    void rivalsWhoseNeighboursHaveExpired_stopTheRestore_untilTheStoredBranchIsNamed() {
+        wal.first().store(repository, 1, 4, 6);
+ wal.second().keepAsRivals(repository, 1, 2, 2);
+        backup("20261127T030000Z-0a1b2d", wal.backupOfFirst());
+
+        assertThat(refusal(latest())).hasMessageContaining("may be that of a clone");
+        assertThat(plan(latest(wal.first().name(5))).backup()).isEqualTo(new BackupLabel("20261127T030000Z-0a1b2d"));
     }
 
     @Test

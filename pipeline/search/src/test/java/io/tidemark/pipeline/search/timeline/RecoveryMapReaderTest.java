@@ -39,19 +39,23 @@ final class RecoveryMapReaderTest {
         begin.commit(11, at("10:20:00"));
         made.archive.put(begin, TimelineId.FIRST);
 
-        MadeWal behind = MadeWal.from(segment(4));
-        behind.commit(20, at("12:00:00"));
-        behind.switched();
-        behind.commit(21, at("13:00:00"));
-        behind.switched();
-        made.archive.put(behind, TimelineId.FIRST);
+        made.archive.put(afterTheGap(), TimelineId.FIRST);
         return shared(1).position();
+    }
+
+    private static MadeWal afterTheGap() {
+        MadeWal wal = MadeWal.from(segment(4));
+        wal.commit(20, at("12:00:00"));
+        wal.switched();
+        wal.commit(21, at("13:00:00"));
+        wal.switched();
+        return wal;
     }
 
     /** Writes the part of segment 6 that both timelines share. */
     private static MadeWal shared(int nextTimeline) {
-        MadeWal wal = MadeWal.from(segment(6));
-        wal.record(0, 0x20, new byte[500]); // so that a backup can end before the fork
+        MadeWal wal = afterTheGap().continued();
+ wal.record(0, 0x20, new byte[500]); // so that a backup can end before the fork
         wal.commit(22, at("14:00:00"));
         wal.restorePoint("last words", at("14:01:00"));
         wal.timeline(nextTimeline);
