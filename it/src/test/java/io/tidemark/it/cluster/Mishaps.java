@@ -39,11 +39,9 @@ public final class Mishaps {
     }
 
     /** Copies each directory to one beside it, whose name ends with a suffix. */
-    public static void snapshot(Cluster cluster, List<Path> directories, String suffix) {
+    public static void snapshot(List<Path> directories, String suffix) throws IOException {
         for (Path directory : directories) {
-            Programs.Outcome copied = cluster.programs()
-                    .run(List.of("cp", "-a", directory.toString(), directory + suffix), cluster.directory(), Duration.ofMinutes(1));
-            assertThat(copied.succeeded()).as(copied.said()).isTrue();
+            assertThat(Mounts.succeeds("cp", "-a", directory.toString(), directory + suffix)).isTrue();
         }
     }
 

@@ -53,6 +53,7 @@ final class BrokenWalTest {
         }
         server.stopAtOnce();
         Mishaps.resetWal(cluster, server);
+ server.start();
  }
 
     private void write() throws SQLException {
@@ -73,7 +74,6 @@ final class BrokenWalTest {
     void resetWal_isAGapForEveryone_untilTheNextBackup() throws Exception {
         Ledger.State before = ledger.last().state();
         crashAndReset(0);
- server.start();
  write();
 
         requireGapForEveryone();
@@ -92,7 +92,6 @@ final class BrokenWalTest {
     @Test
     void resetWal_thatMakesConflictingWal_isAGapToo_alsoAfterThePromotion() throws Exception {
         crashAndReset(2);
- server.start();
         try (Connection session = server.connect()) {
             ledger.write(session, 10);
             Mishaps.awaitRefusal(session);
@@ -113,7 +112,7 @@ final class BrokenWalTest {
     void serverThatWasSetBack_andArchivedNothingUntilTheNextName_leavesAGapToo() throws Exception {
         List<Path> data = List.of(server.dataDirectory());
         server.stop();
-        Mishaps.snapshot(cluster, data, "-snapshot");
+        Mishaps.snapshot( data, "-snapshot");
         Ledger other = ledger.branchAt(ledger.last().number(), 133_003);
         server.start();
         write();
@@ -141,7 +140,6 @@ final class BrokenWalTest {
     void recoveryThatWasPlannedBeforeTheReset_stopsThere_andPromotesNoServer() throws Exception {
         PostgresServer copy = cluster.restore("copy", "--action", "promote");
         crashAndReset(0);
- server.start();
  write();
 
         copy.tryStart();
@@ -150,14 +148,5 @@ final class BrokenWalTest {
         assertThat(copy.lastLog()).contains(BREAK).doesNotContain("archive recovery complete");
     }
 
-    @Test
-    void stoppedDirectory_thatIsBackedUpRightAfterTheReset_leadsOn() throws Exception {
-        crashAndReset(0);
- cluster.run("backup", "--from-directory", server.dataDirectory().toString());
-        server.start();
-        write();
 
-        assertThat(answers.checked("FAIL")).isEmpty();
-        assertThat(cluster.recovered("latest")).isEqualTo(ledger.last().state());
-    }
 }

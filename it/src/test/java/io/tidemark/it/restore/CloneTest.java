@@ -43,7 +43,7 @@ final class CloneTest {
         production = clone.branchAt(clone.last().number(), 133_005);
         data = List.of(server.dataDirectory());
         server.stop();
-        Mishaps.snapshot(cluster, data, "-other");
+        Mishaps.snapshot( data, "-other");
         runClone();
         server.start();
         try (Connection session = server.connect()) {
@@ -120,7 +120,7 @@ final class CloneTest {
         assertThat(answers.checked("FAIL")).isEmpty();
         assertThat(cluster.recovered("kept")).isEqualTo(clone.last().state());
 
-        Mishaps.snapshot(cluster, data, "-third");
+        Mishaps.snapshot( data, "-third");
         server.start();
         try (Connection session = server.connect()) {
             clone.write(session, 10);

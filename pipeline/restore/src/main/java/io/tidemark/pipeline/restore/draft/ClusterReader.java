@@ -18,6 +18,7 @@ import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -48,7 +50,7 @@ final class ClusterReader {
 
     private final HistoryChoice histories;
     private final List<String> notes = new ArrayList<>();
-    private final List<TidemarkException> unusable = new ArrayList<>();
+    private final List<RuntimeException> unusable = new ArrayList<>();
 
     ClusterReader(RestoreSource source, RecoveryGoal goal, HistoryChoice histories) {
         this.source = source;
@@ -176,7 +178,7 @@ final class ClusterReader {
     }
 
     /**
-     * Reads the header of a backup. A damaged manifest is left out, so that the other backups can still be used, unless the
+     * Reads the header of a backup. A manifest that cannot be read is left out, so that the other backups can still be used, unless the
      * user has asked for this backup.
      */
     private Mono<Header> header(BackupHeads heads, BackupLabel label) {
@@ -184,18 +186,13 @@ final class ClusterReader {
         if (goal.backup() != null) {
             return header;
         }
-        return header.onErrorResume(TidemarkException.class, e -> switch (e.kind()) {
-            case INTEGRITY, NOT_IN_THIS_VERSION -> {
-                notConsidered(label, e);
-                yield Mono.empty();
-            }
-            case USAGE, KEYS, STORE, POSTGRES, REFUSED, BUSY, DEADLINE -> Mono.error(e);
-        });
+        return header.doOnError(Unreadable::isAboutOneObject, why -> notConsidered(label, why))
+                .onErrorComplete(Unreadable::isAboutOneObject);
     }
 
-    private synchronized void notConsidered(BackupLabel label, TidemarkException why) {
+    private synchronized void notConsidered(BackupLabel label, Throwable why) {
         notes.add("backup " + label + " was not considered: " + why.getMessage());
-        unusable.add(why);
+        unusable.add(Exceptions.propagate(why));
     }
 
     private synchronized void note(String note) {
@@ -219,8 +216,10 @@ final class ClusterReader {
 
     /** Reads a history file. A damaged file counts as missing; that is an error only if the restore needs this timeline. */
     private Mono<StoredHistory> history(Restorable system, TimelineId timeline) {
-        return histories.history(system, timeline).onErrorResume(TidemarkException.class, e -> {
-            if (e.kind() != FailureKind.INTEGRITY) {
+        return histories.history(system, timeline).onErrorResume(e -> {
+            boolean isDamaged = e instanceof TidemarkException known && known.kind() == FailureKind.INTEGRITY;
+            // The newest history file may name the way to production, so it must be thawed first.
+            if (!isDamaged && !(Unreadable.isRefused(e) && !timeline.equals(system.inventory().histories().last()))) {
                 return Mono.error(e);
             }
             note("the history file of timeline " + timeline.number() + " cannot be used: " + e.getMessage());

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** The steps after which the WAL of one timeline is no longer one history. Each ends with a new backup, and lets all earlier ones expire. */
-final class Forks {
+final class Splits {
 
     private static final String RULE = "--set=cluster.prod.retention.";
     private static final String OTHER = "-other";
     private static final Pattern BRANCH = Pattern.compile("([0-9A-F]{24}\\.[0-9a-f]{16}): (stored first|refused)");
 
-    private Forks() {}
+    private Splits() {}
 
     /** After a crash, somebody empties {@code pg_wal}. The last checkpoint has all rows, so production loses none. */
     static void resetWal(History history) throws IOException, SQLException {
@@ -56,7 +56,7 @@ final class Forks {
         history.archiveEverything();
         production.stop();
         List<Path> disks = production.directories();
-        Mishaps.snapshot(production.cluster(), disks, OTHER);
+        Mishaps.snapshot(disks, OTHER);
         if (history.random().nextBoolean()) {
             cloneArchivesFirst(history, disks);
         } else {
