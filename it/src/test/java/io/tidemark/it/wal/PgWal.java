@@ -11,7 +11,6 @@ import io.tidemark.pipeline.postgres.wal.WalEnd;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import java.io.IOException;
@@ -32,7 +31,7 @@ record PgWal(List<Found> found, WalEnd end) {
     /** A record with its content. The bytes from which it was read are no longer valid. */
     record Found(WalRecord record, MainData data, Optional<Instant> time) {
         static Found of(WalRecord record) {
-            return new Found(record, MainData.of(record), RecordTime.of(record));
+            return new Found(record, MainData.of(record), MainData.timeOf(record));
         }
 
         Lsn start() {

@@ -7,7 +7,6 @@ import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.NotRead;
 import io.tidemark.pipeline.postgres.wal.rmgr.ObjectData;
 import io.tidemark.pipeline.postgres.wal.rmgr.RecordName;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
 import io.tidemark.pipeline.postgres.wal.rmgr.TdeData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
@@ -76,7 +75,7 @@ final class WalRecordText {
                 RecordName.of(record),
                 record.totalLength(),
                 record.imageBytes(),
-                RecordTime.of(record).map(Object::toString).orElse(null),
+                MainData.timeOf(record).map(Object::toString).orElse(null),
                 blocks,
                 meaning(MainData.of(record)));
     }

@@ -6,7 +6,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -115,7 +114,7 @@ final class HostileWalTest {
 
     private static void interpret(WalRecord record) {
         if (MainData.of(record).toString().isEmpty()
-                || RecordTime.of(record).toString().isEmpty()) {
+                || MainData.timeOf(record).toString().isEmpty()) {
             throw new AssertionError("nothing said of " + record);
         }
     }

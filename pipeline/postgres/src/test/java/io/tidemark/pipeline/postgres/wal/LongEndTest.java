@@ -9,6 +9,7 @@ import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.postgres.wal.rmgr.NotRead;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -69,13 +70,15 @@ final class LongEndTest {
 
     @Test
     void longPrepare_namesItsTransaction() {
-        ByteBuffer prepare = MadeWal.little(80 + 4 * 300_000)
+        byte[] bytes = new byte[80 + 4 * 300_000];
+        ByteBuffer.wrap(bytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(0, 0x57F94534)
                 .putInt(8, 700)
                 .putInt(28, 300_000)
                 .putShort(54, (short) 2)
                 .put(72, (byte) 'g');
-        WalRecord record = read(17, 0x10, prepare.array());
+        WalRecord record = read(17, 0x10, bytes);
 
         assertThat(MainData.of(record)).isEqualTo(new XactData.Prepare(700, "g", EPOCH, 0, 300_000, 0, 0, null));
         assertThat(EndRecord.mustNotBeLost(record)).isTrue();
@@ -112,7 +115,9 @@ final class LongEndTest {
     /** Every other ID is a subtransaction. */
     private static byte[] end(int major, int subtransactions, int relations, int messages) {
         int statistics = major >= 18 ? 16 : 12;
-        ByteBuffer data = MadeWal.little(44 + 4 * subtransactions + (12 + statistics) * relations + 16 * messages)
+        byte[] bytes = new byte[44 + 4 * subtransactions + (12 + statistics) * relations + 16 * messages];
+        ByteBuffer data = ByteBuffer.wrap(bytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(1_000_000)
                 .putInt(0x19f)
                 .putLong(5)
@@ -124,13 +129,13 @@ final class LongEndTest {
         for (int i = 0; i < relations; i++) {
             data.putInt(1663).putInt(5).putInt(20_000 + i);
         }
-        return data.putInt(relations)
+        data.putInt(relations)
                 .put(new byte[statistics * relations])
                 .putInt(messages)
                 .put(new byte[16 * messages])
                 .putInt(700)
-                .put("gid".getBytes(StandardCharsets.US_ASCII))
-                .array();
+                .put("gid".getBytes(StandardCharsets.US_ASCII));
+        return bytes;
     }
 
     private static WalRecord read(int major, int info, byte[] mainData) {

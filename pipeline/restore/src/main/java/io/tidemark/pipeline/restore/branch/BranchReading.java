@@ -14,7 +14,6 @@ import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
@@ -92,7 +91,7 @@ final class BranchReading {
         }
 
         private void take(WalRecord record) {
-            RecordTime.of(record).ifPresent(time -> lastTransaction = time);
+            MainData.timeOf(record).ifPresent(time -> lastTransaction = time);
             // a switch record counts as long as the rest of its segment
             passesSwitch |= left != null
                     && record.start().lsn().isBefore(left)

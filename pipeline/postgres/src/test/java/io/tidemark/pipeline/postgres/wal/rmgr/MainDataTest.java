@@ -68,7 +68,7 @@ final class MainDataTest {
                     XactData.Completion commit = ((XactData.Commit) MainData.of(records.get(i))).completion();
 
                     assertThat(description).startsWith("COMMIT " + TIME.format(commit.time()));
-                    assertThat(RecordTime.of(records.get(i))).hasValue(commit.time());
+                    assertThat(MainData.timeOf(records.get(i))).hasValue(commit.time());
                     assertThat(commit.droppedRelations().stream().map(MainDataTest::path))
                             .isEqualTo(words(description, "rels: "));
                     assertThat(commit.droppedStatistics())
@@ -134,7 +134,7 @@ final class MainDataTest {
         made.record(1, 0x00, commit);
         WalRecord record = ReadWal.of(made).records().get(0);
 
-        assertThat(RecordTime.of(record)).hasValue(Instant.parse("2000-01-01T00:00:00Z"));
+        assertThat(MainData.timeOf(record)).hasValue(Instant.parse("2000-01-01T00:00:00Z"));
         assertThat(((NotRead) MainData.of(record)).reason()).isEqualTo(NotRead.Reason.MALFORMED);
         assertThat(EndRecord.commit(record))
                 .hasValueSatisfying(end -> assertThat(end.hasAllRemovals()).isFalse());

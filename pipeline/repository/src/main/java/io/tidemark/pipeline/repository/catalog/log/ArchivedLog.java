@@ -10,28 +10,24 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.postgres.wal.SegmentCheck;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalEnd;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
-import io.tidemark.pipeline.postgres.wal.log.LogInspector;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.Systems;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.log.Inspections.Uninspected;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
-import io.tidemark.pipeline.repository.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
-import io.tidemark.pipeline.repository.stage.Buffers;
-import io.tidemark.pipeline.repository.stage.CheckWal;
 import io.tidemark.pipeline.repository.stage.SegmentRecords;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
@@ -43,11 +39,9 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -66,17 +60,10 @@ public final class ArchivedLog {
     private final WalSegmentSize size;
     private final StoredSegments segments;
     private final LogIndex index;
-    private final Uninspected uninspected;
+    private final Inspections inspections;
     private final Predicate<WalSegmentName> listed;
     private final Predicate<WalSegmentName> asked;
     private final NavigableMap<WalSegmentName, Throwable> unreadable = new ConcurrentSkipListMap<>();
-    private final AtomicBoolean hasPassedOver = new AtomicBoolean();
-
-    /** Says what a search does with a segment whose facts do not describe its records. */
-    private enum Uninspected {
-        READ,
-        PASSED_OVER
-    }
 
     /** For a caller that has not listed the WAL. A search then lists the directories that the index describes. */
     public ArchivedLog(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
@@ -89,7 +76,7 @@ public final class ArchivedLog {
         this.size = size;
         this.segments = segments;
         this.index = new LogIndex(objects, system, wal);
-        this.uninspected = Uninspected.READ;
+        this.inspections = new Inspections(this, segments, Uninspected.READ);
         this.listed = any -> true;
         this.asked = any -> true;
     }
@@ -106,7 +93,7 @@ public final class ArchivedLog {
         this.size = all.size;
         this.segments = all.segments;
         this.index = all.index;
-        this.uninspected = uninspected;
+        this.inspections = new Inspections(this, segments, uninspected);
     }
 
     /** Returns the same log, whose searches skip segments that were never inspected instead of reading them. */
@@ -116,17 +103,17 @@ public final class ArchivedLog {
 
     /** Returns the same log, whose searches ask only for the segments that a listing has shown. */
     public ArchivedLog ofListed(Predicate<WalSegmentName> stored) {
-        return new ArchivedLog(this, uninspected, stored, asked);
+        return new ArchivedLog(this, inspections.uninspected(), stored, asked);
     }
 
     /** Returns the same log, whose searches skip a segment that the index does not know, unless it passes the test. */
     public ArchivedLog asking(Predicate<WalSegmentName> unindexed) {
-        return new ArchivedLog(this, uninspected, listed, unindexed);
+        return new ArchivedLog(this, inspections.uninspected(), listed, unindexed);
     }
 
     /** Whether a search has skipped a segment that was never inspected. */
     public boolean hasPassedOver() {
-        return hasPassedOver.get();
+        return inspections.hasPassedOver();
     }
 
     /**
@@ -237,14 +224,6 @@ public final class ArchivedLog {
                 : Mono.just(KnownRun.unknown(span));
     }
 
-    /**
-     * Whether the segment has its normal name. If a segment was written more than once, the index knows only the content with
-     * the normal name.
-     */
-    private boolean isNormal(WalSegmentName segment) {
-        return segments.haveFirstContents(Stream.of(segment));
-    }
-
     private Flux<SegmentLog> segments(KnownRun run, LogSpan.Order order, LogQuestion question) {
         return Flux.fromStream(() -> run.span().names(size, order))
                 .filter(segment -> {
@@ -259,7 +238,7 @@ public final class ArchivedLog {
                         described -> described
                                 .whole
                                 .filter(found -> LongEnds.mayAnswer(question, found))
-                                .flatMap(this::withLongEnds)
+                                .flatMap(inspections::withLongEnds)
                                 .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(described.segment, why)),
                         READ_AT_ONCE,
                         1));
@@ -273,7 +252,7 @@ public final class ArchivedLog {
         return known != null && known.facts().cut().stream().allMatch(LogFacts.Part.UNSEEN_ENDS::equals)
                 ? Mono.just(new Described(segment, Mono.just(known)))
                 : segments.find(segment)
-                        .map(form -> new Described(segment, of(segment, form, any -> true)))
+                        .map(form -> new Described(segment, inspections.of(segment, form)))
                         .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
                         .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(segment, why));
     }
@@ -323,60 +302,8 @@ public final class ArchivedLog {
      */
     public Mono<SegmentLog> of(WalSegmentName segment) {
         return segments.find(segment)
-                .flatMap(form -> of(segment, form, any -> true))
-                .flatMap(this::withLongEnds);
-    }
-
-    /** Adds the long commits and aborts that the metadata may lack. */
-    private Mono<SegmentLog> withLongEnds(SegmentLog found) {
-        if (!found.facts().isCut(LogFacts.Part.LONG_ENDS)) {
-            return withLastRecord(found);
-        }
-        WalSegmentName segment = found.segment();
-        Predicate<LogFacts> isComplete = facts -> !facts.isCut(LogFacts.Part.LONG_ENDS);
-        return segments.find(segment.next(size))
-                .flatMap(next -> Mono.justOrEmpty(LogFactsField.of(next.facts())))
-                .onErrorComplete(Unreadable::isAboutOneObject)
-                .map(next -> LongEnds.before(next, found))
-                .filter(cleared -> isComplete.test(cleared.facts()))
-                .switchIfEmpty(segments.find(segment).flatMap(form -> of(segment, form, isComplete)))
-                .flatMap(this::withLastRecord);
-    }
-
-    /** The result depends on later segments, which may still come, so it does not go into the index. */
-    private Mono<SegmentLog> withLastRecord(SegmentLog found) {
-        if (!found.facts().isCut(LogFacts.Part.LONG_RECORD)) {
-            return Mono.just(found);
-        }
-        LogInspector last = new LogInspector();
-        return records(found.segment(), record -> {
-                    if (record.end().isAfter(found.segment().end(size))) {
-                        last.accept(record);
-                    }
-                })
-                .then(Mono.fromSupplier(() -> found.with(found.facts()
-                        .without(LogFacts.Part.LONG_RECORD)
-                        .with(LogFacts.Part.ENDS)
-                        .with(LogFacts.Part.REMOVALS)
-                        .and(last.facts(List.of()).with(LogFacts.Part.ENDS), Integer.MAX_VALUE))));
-    }
-
-    /** @param isEnough says whether stored results are used */
-    private Mono<SegmentLog> of(WalSegmentName segment, SegmentForm form, Predicate<LogFacts> isEnough) {
-        Facts facts = form.facts();
-        // Two nodes may have archived different WAL under one name. Only `wal convert` compares their encrypted
-        // segments.
-        boolean indexed = isNormal(segment) && !form.isEncrypted() && !form.isUnfinished();
-        Instant archived = archived(segment, facts);
-        return Mono.justOrEmpty(LogFactsField.of(facts).filter(isEnough))
-                .switchIfEmpty(Mono.defer(
-                        () -> indexed ? index.segment(segment, archived).filter(isEnough) : Mono.empty()))
-                .map(found -> new SegmentLog(segment, archived, found))
-                .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isUnfinished()
-                        ? inspected(segment)
-                                .map(found -> new SegmentLog(segment, archived, found))
-                                .delayUntil(found -> indexed ? index.keep(found) : Mono.empty())
-                        : passedOver(facts).map(found -> new SegmentLog(segment, archived, found))));
+                .flatMap(form -> inspections.of(segment, form))
+                .flatMap(inspections::withLongEnds);
     }
 
     /** Returns up to where the repository has the WAL of a segment, which may be unfinished. Empty if it is missing. */
@@ -408,29 +335,6 @@ public final class ArchivedLog {
             WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return records(segment, records, movedCatalogs)
                 .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(segment, why));
-    }
-
-    /** Returns what an earlier inspector has found, if any. That may be incomplete, so it must not go into the index. */
-    private Mono<LogFacts> passedOver(Facts facts) {
-        hasPassedOver.set(true);
-        return Mono.justOrEmpty(LogFactsField.atLeast(facts));
-    }
-
-    /** Inspects a segment in the same way as archive-push, so that the results are the same. */
-    private Mono<LogFacts> inspected(WalSegmentName segment) {
-        return Mono.defer(() -> {
-            LogInspector inspector = new LogInspector();
-            CheckWal check = new CheckWal(SegmentCheck.ofServer(
-                    segment,
-                    SegmentCheck.Extent.PARTIAL,
-                    system.value(),
-                    TimelineHistory.assumed(segment.timeline()),
-                    0,
-                    inspector));
-            return Buffers.drained(segments.content(segment, size).transform(check::apply))
-                    .then(check.report())
-                    .map(report -> inspector.facts(report.badRecords()));
-        });
     }
 
     static Instant archived(WalSegmentName segment, Facts facts) {

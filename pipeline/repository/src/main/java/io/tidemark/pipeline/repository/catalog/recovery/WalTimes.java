@@ -12,7 +12,7 @@ import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
@@ -80,7 +80,7 @@ public record WalTimes(ArchivedLog log) {
     Optional<Instant> lastCommitOrRestorePoint(List<LogSpan> way) {
         return inLastPieces(
                         way,
-                        record -> RecordTime.of(record)
+                        record -> MainData.timeOf(record)
                                 .filter(time -> EndRecord.of(record)
                                         .map(EndRecord::isCommit)
                                         .orElse(true)))

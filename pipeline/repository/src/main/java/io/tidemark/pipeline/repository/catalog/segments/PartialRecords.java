@@ -11,7 +11,6 @@ import io.tidemark.pipeline.postgres.wal.WalPageHeader;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
-import io.tidemark.pipeline.postgres.wal.rmgr.RecordTime;
 import io.tidemark.pipeline.postgres.wal.rmgr.XlogData;
 import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.pipeline.repository.stage.WrittenEnd;
@@ -57,7 +56,7 @@ final class PartialRecords {
                     || record.resourceManager().equals(RmgrId.XACT)
                     || MainData.of(record) instanceof XlogData.RestorePoint;
             lastEnd = end;
-            fingerprint = 31 * fingerprint + Objects.hash(end, record.xid(), RecordTime.of(record));
+            fingerprint = 31 * fingerprint + Objects.hash(end, record.xid(), MainData.timeOf(record));
         }
     }
 
