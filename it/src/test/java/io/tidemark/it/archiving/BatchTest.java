@@ -143,7 +143,6 @@ final class BatchTest {
     void segmentsThatWaitForAServerWithPgTde_areEncrypted() throws Exception {
         release(serverWithBacklog(Cluster.encrypted(environment)));
         Path seen = cluster().newDirectory("seen");
-
         PostgresServer restored = restoredWith("cp " + RECEIPTS + "/*/*.wal " + seen + " 2>/dev/null; ");
 
         assertThat(cluster().recovered(restored)).isEqualTo(ledger.last().state());
@@ -156,6 +155,7 @@ final class BatchTest {
     @Test
     void segmentsThatAServerWithPgTdeGetsInPlain_doNotWaitOnItsDisk() throws Exception {
         release(serverWithBacklog(Cluster.encrypted(environment)));
+        cluster().expectWarning("TM-ARC-016");
         Path seen = cluster().newDirectory("seen");
         PostgresServer restored = restoredWith("cp " + RECEIPTS + "/*/*.wal " + seen + " 2>/dev/null; ", "--plain-wal");
 
