@@ -11,6 +11,7 @@ import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.keys.tde.replay.KeyChange;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.postgres.wal.WalPageHeader;
 import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import reactor.core.scheduler.Scheduler;
@@ -75,9 +77,13 @@ final class LocalLog {
     /** Reads the records that end after a position, up to the end of the WAL. Fails if that comes before the last checkpoint. */
     void read(Lsn from, Consumer<WalRecord> records, BooleanSupplier isEnough) {
         Lsn checkpoint = control().checkpoint();
-        // The record may begin in the segment before.
+        // The record may begin in the segment before, and a long commit even earlier.
         WalSegmentName before = path.segmentAt(from.plus(-1), size);
         WalSegmentName segment = has(before) ? before : path.segmentAt(from, size);
+        while (mayContinueARecordUpTo(from, segment)
+                && has(path.segmentAt(segment.start(size).plus(-1), size))) {
+            segment = path.segmentAt(segment.start(size).plus(-1), size);
+        }
         WalReader reader = new WalReader(segment, path.history(), record -> {
             if (record.end().isAfter(from)) {
                 records.accept(record);
@@ -94,6 +100,23 @@ final class LocalLog {
                         || reader.end().isEmpty() && end.isBefore(control().redo()))) {
             throw new PostgresFailed("the WAL in pg_wal cannot be read beyond " + end);
         }
+    }
+
+    /** The first page says how many bytes of an earlier record follow. Page headers add less than one part in 256 to them. */
+    private boolean mayContinueARecordUpTo(Lsn position, WalSegmentName segment) {
+        Lsn start = segment.start(size);
+        AtomicLong rest = new AtomicLong();
+        awaitOptional(Buffers.used(own.plaintext(segment), buffer -> {
+                    if (buffer.readableBytes() >= WalPageHeader.LONG_BYTES) {
+                        WalPageHeader first = WalPageHeader.read(buffer.nioBuffer());
+                        rest.compareAndSet(
+                                0, first.address().equals(start) ? Integer.toUnsignedLong(first.remainingBytes()) : 0);
+                    }
+                })
+                .next());
+        return rest.get() > 0
+                && start.plus(rest.get() + rest.get() / 256 + 2 * WalPageHeader.LONG_BYTES)
+                        .isAfter(position);
     }
 
     /** See {@link WalFetcher#localKeyChanges}. */

@@ -37,7 +37,7 @@ public record WalPageHeader(int magic, int flags, int timeline, Lsn address, int
     private static final int ALL_FLAGS_BEFORE_19 = 0xF;
 
     /** @param page at least its first 24 bytes from index 0 on, lent */
-    static WalPageHeader read(ByteBuffer page) {
+    public static WalPageHeader read(ByteBuffer page) {
         ByteBuffer in = page.duplicate().order(ByteOrder.LITTLE_ENDIAN);
         return new WalPageHeader(
                 in.getShort(0) & 0xffff, in.getShort(2) & 0xffff, in.getInt(4), new Lsn(in.getLong(8)), in.getInt(16));
