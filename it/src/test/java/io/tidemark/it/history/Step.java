@@ -5,7 +5,8 @@ import java.util.function.Predicate;
 /** The steps that a history is drawn from. A new feature adds one constant. */
 enum Step {
     WRITE(8, history -> true, Writes::rows),
-    CHANGE_TABLES(4, history -> true, Writes::table),
+    LARGE_COMMIT(2, History::isHealthy, Writes::largeCommit),
+ CHANGE_TABLES(4, history -> true, Writes::table),
     CHANGE_DATABASES(2, history -> true, Writes::database),
     CREATE_TABLESPACE(1, history -> history.layout().tablespace(), Writes::tablespace),
     VACUUM_FULL(1, history -> true, Writes::vacuumFull),
@@ -81,6 +82,7 @@ enum Step {
         return switch (this) {
             case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
             case WEEKS_PASS, REFRESH_STAGING, RESET_WAL, CLONE -> 3;
+ case LARGE_COMMIT -> 2;
             default -> 1;
         };
     }

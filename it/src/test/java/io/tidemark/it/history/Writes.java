@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -70,6 +71,32 @@ final class Writes {
         rows.remove(deleted);
         rows.putAll(changed);
         history.committed(changed.size() + " rows into " + table, before.withTable(table, rows));
+    }
+
+    /** Commits a transaction whose commit record has more than 1 MiB, and restores the moment right after it. */
+    static void largeCommit(History history) throws SQLException, IOException {
+        Contents before = history.ledger().contents();
+        Map<Integer, String> rows = new TreeMap<>(before.tables().get("t0"));
+        String content = history.production().newName("large");
+        rows.put(IDS, content);
+        Cluster.execute(history.production().session(), """
+                DO $$ BEGIN
+                    CREATE TEMPORARY TABLE scratch (id integer) ON COMMIT DROP;
+                    FOR i IN 1..270000 LOOP
+                        BEGIN INSERT INTO scratch VALUES (i); EXCEPTION WHEN OTHERS THEN RAISE; END;
+                    END LOOP;
+                    INSERT INTO t0 VALUES (%d, '%s') ON CONFLICT (id) DO UPDATE SET content = excluded.content;
+                END $$
+                """.formatted(IDS, content));
+        history.committed("270000 subtransactions", before.withTable("t0", rows));
+        CommitLedger.Commit commit = history.ledger().head();
+        history.archiveEverything();
+        new Restores(history)
+                .copy(new Target(
+                        List.of("--time", commit.after().toString()),
+                        List.of(commit),
+                        commit.timeline(),
+                        promises -> promises.covers(commit.after())));
     }
 
     /** Returns text that does not compress well. */

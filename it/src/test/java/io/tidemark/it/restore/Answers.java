@@ -46,7 +46,7 @@ record Answers(Cluster cluster) {
     /** Returns the labels of the backups that have not expired. */
     List<String> backups() {
         return objects(system(), "backups")
-                .filter(backup -> !backup.has("expires"))
+                .filter(backup -> backup.get("state").getAsString().equals("complete") && !backup.has("expires"))
                 .map(backup -> backup.get("label").getAsString())
                 .toList();
     }

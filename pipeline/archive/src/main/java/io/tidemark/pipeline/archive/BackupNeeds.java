@@ -4,7 +4,6 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.base.failure.NotInThisVersion;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
@@ -12,6 +11,7 @@ import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestReader;
+import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import reactor.core.publisher.Mono;
 
@@ -66,8 +66,8 @@ final class BackupNeeds {
 
     private boolean isPassedOver(Throwable error) {
         return unreadable == Unreadable.PASSED_OVER
-                && (error instanceof NotInThisVersion
-                        || io.tidemark.pipeline.repository.catalog.sealed.Unreadable.isDamaged(error));
+                && !(error instanceof ObjectMissing)
+                && io.tidemark.pipeline.repository.catalog.sealed.Unreadable.isAboutOneObject(error);
     }
 
     /**
