@@ -34,14 +34,18 @@ public final class Mishaps {
                 ? cluster.postgres(cluster.major()).resolve("bin/pg_tde_resetwal")
                 : PostgresClients.installation(cluster.major()).resolve("bin/pg_resetwal");
         Programs.Outcome reset = cluster.programs()
-                .run(List.of(program.toString(), "-f", "-D", data.toString()), cluster.directory(), Duration.ofMinutes(1));
+                .run(
+                        List.of(program.toString(), "-f", "-D", data.toString()),
+                        cluster.directory(),
+                        Duration.ofMinutes(1));
         assertThat(reset.succeeded()).as(reset.said()).isTrue();
     }
 
     /** Copies each directory to one beside it, whose name ends with a suffix. */
     public static void snapshot(List<Path> directories, String suffix) throws IOException {
         for (Path directory : directories) {
-            assertThat(Mounts.succeeds("cp", "-a", directory.toString(), directory + suffix)).isTrue();
+            assertThat(Mounts.succeeds("cp", "-a", directory.toString(), directory + suffix))
+                    .isTrue();
         }
     }
 

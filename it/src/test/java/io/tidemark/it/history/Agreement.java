@@ -50,7 +50,8 @@ final class Agreement {
 
     private static JsonObject system(History history) throws IOException {
         return Verdicts.objects(Verdicts.json(history, "info"), "systems")
-                .filter(one -> one.get("system").getAsString().equals(history.era().system()))
+                .filter(one ->
+                        one.get("system").getAsString().equals(history.era().system()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -64,7 +65,8 @@ final class Agreement {
         JsonObject timeline = Verdicts.json(history, "timeline");
         assertThat(Verdicts.window(timeline)).as("the window of timeline").isEqualTo(window);
         requireLanes(timeline, window);
-        boolean isOpen = json("wal", "gaps", "--system-identifier", history.era().system())
+        boolean isOpen = json(
+                        "wal", "gaps", "--system-identifier", history.era().system())
                 .get("newestCanBeRestored")
                 .getAsBoolean();
         requirePlan(window, isOpen);
@@ -89,7 +91,7 @@ final class Agreement {
     }
 
     private void requirePlan(Promises.Window window, boolean isOpen) throws IOException {
-        
+
         Programs.Outcome planned = new Restores(history).planned(List.of("--json", "--repository=first"));
         assertThat(planned.errors().contains(Restores.GAP))
                 .as("the plan meets a gap, as wal gaps says: %s", planned.said())
@@ -98,27 +100,38 @@ final class Agreement {
             assertThat(!isOpen || history.mayLackKeys()).as(planned.said()).isTrue();
             return;
         }
-        JsonObject plan = JsonParser.parseString(planned.output().lines().findFirst().orElseThrow()).getAsJsonObject();
+        JsonObject plan = JsonParser.parseString(
+                        planned.output().lines().findFirst().orElseThrow())
+                .getAsJsonObject();
         JsonElement last = plan.getAsJsonObject("wal").get("lastCommit");
-        Instant reached = Stream.of(time(plan.getAsJsonObject("backup").getAsJsonObject("stop"), "time"), last == null || last.isJsonNull() ? Instant.MIN : Instant.parse(last.getAsString()))
+        Instant reached = Stream.of(
+                        time(plan.getAsJsonObject("backup").getAsJsonObject("stop"), "time"),
+                        last == null || last.isJsonNull() ? Instant.MIN : Instant.parse(last.getAsString()))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         CommitLedger ledger = history.ledger();
-        assertThat(ledger.at(window.until())).as("the commit at the end of the window, and that of the plan").isEqualTo(ledger.at(reached));
-        assertThat(window.until()).as("the end of the window").isAfterOrEqualTo(ledger.lastArchived().get(0).time());
+        assertThat(ledger.at(window.until()))
+                .as("the commit at the end of the window, and that of the plan")
+                .isEqualTo(ledger.at(reached));
+        assertThat(window.until())
+                .as("the end of the window")
+                .isAfterOrEqualTo(ledger.lastArchived().get(0).time());
     }
 
     /** A rule that covers the whole window keeps the backup with which it begins. */
     private void requireExpiry(Promises.Window window) throws IOException {
         List<String> first = Verdicts.objects(system, "backups")
-                .filter(backup -> backup.has("finished") && time(backup, "finished").equals(window.from()))
+                .filter(backup ->
+                        backup.has("finished") && time(backup, "finished").equals(window.from()))
                 .map(backup -> backup.get("label").getAsString())
                 .toList();
         JsonObject expiry = json("expire", "--dry-run", "--set=cluster.prod.retention.window=365d");
-        assertThat(Verdicts.objects(expiry, "backups").filter(backup -> first.contains(backup.get("label").getAsString())))
+        assertThat(Verdicts.objects(expiry, "backups")
+                        .filter(backup -> first.contains(backup.get("label").getAsString())))
                 .as("the backup with which the window begins, in %s", expiry)
                 .singleElement()
-                .satisfies(backup -> assertThat(backup.get("fate").getAsString()).isEqualTo("kept"));
+                .satisfies(
+                        backup -> assertThat(backup.get("fate").getAsString()).isEqualTo("kept"));
     }
 
     private JsonObject json(String... words) throws IOException {

@@ -58,8 +58,8 @@ final class History {
             left -= step.length();
             log.add(step.name());
             step.run(this);
- Agreement.require(this);
- }
+            Agreement.require(this);
+        }
     }
 
     /** Ends all outages. The archive must then have every commit of production. */

@@ -115,7 +115,8 @@ final class Restores {
             Matcher tablespace = TABLESPACE_HINT.matcher(outcome.said());
             if (outcome.succeeded()) {
                 return outcome;
-            } else if (tablespace.find() && words.stream().noneMatch(word -> word.startsWith(tablespace.group(1) + "="))) {
+            } else if (tablespace.find()
+                    && words.stream().noneMatch(word -> word.startsWith(tablespace.group(1) + "="))) {
                 words.addAll(List.of("--tablespace-map", tablespace.group(1) + "=" + elsewhere(tablespace.group(1))));
             } else if (!KeyProviders.advised(history, words, outcome).isEmpty()) {
                 words.addAll(KeyProviders.advised(history, words, outcome));

@@ -36,11 +36,16 @@ final class Splits {
         Writes.transaction(history, 5);
         history.archiveEverything();
 
-        assertThat(Promises.of(history).windows().get(0).until()).as("the end of the window").isEqualTo(before.time());
+        assertThat(Promises.of(history).windows().get(0).until())
+                .as("the end of the window")
+                .isEqualTo(before.time());
         Agreement.require(history);
-        assertThat(new Restores(history).plans(List.of())).as("the latest state is planned").isFalse();
+        assertThat(new Restores(history).plans(List.of()))
+                .as("the latest state is planned")
+                .isFalse();
         new Restores(history)
-                .copy(new Target(List.of("--time", before.time().toString()), List.of(before), before.timeline(), any -> true));
+                .copy(new Target(
+                        List.of("--time", before.time().toString()), List.of(before), before.timeline(), any -> true));
         beginAnew(history);
     }
 
@@ -111,7 +116,8 @@ final class Splits {
 
     /** Returns the name of a branch, from a restore that must ask for one. */
     private static String branch(History history, String which) throws IOException {
-        Programs.Outcome asked = history.tidemark(List.of("restore", "--dry-run", "--repository=first", "--to", Agreement.nowhere(history)));
+        Programs.Outcome asked = history.tidemark(
+                List.of("restore", "--dry-run", "--repository=first", "--to", Agreement.nowhere(history)));
         assertThat(asked.exit()).as(asked.said()).isEqualTo(8);
         assertThat(history.tidemark(List.of("info")).said()).contains("[conflicting-wal]");
         return BRANCH.matcher(asked.errors())

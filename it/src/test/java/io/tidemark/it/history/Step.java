@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 enum Step {
     WRITE(8, history -> true, Writes::rows),
     LARGE_COMMIT(2, History::isHealthy, Writes::largeCommit),
- CHANGE_TABLES(4, history -> true, Writes::table),
+    CHANGE_TABLES(4, history -> true, Writes::table),
     CHANGE_DATABASES(2, history -> true, Writes::database),
     CREATE_TABLESPACE(1, history -> history.layout().tablespace(), Writes::tablespace),
     VACUUM_FULL(1, history -> true, Writes::vacuumFull),
@@ -36,8 +36,8 @@ enum Step {
     BACKUP_OF_STANDBY(2, History::isHealthy, Standbys::backUpAndRemove),
     STREAM(2, history -> true, Streams::stream),
     RESET_WAL(2, History::isHealthy, Splits::resetWal),
- CLONE(2, Splits::mayClone, Splits::cloneMachine),
- TRIAL(1, History::isHealthy, Accidents::trial),
+    CLONE(2, Splits::mayClone, Splits::cloneMachine),
+    TRIAL(1, History::isHealthy, Accidents::trial),
     BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
     END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),
 
@@ -82,7 +82,7 @@ enum Step {
         return switch (this) {
             case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
             case WEEKS_PASS, REFRESH_STAGING, RESET_WAL, CLONE -> 3;
- case LARGE_COMMIT -> 2;
+            case LARGE_COMMIT -> 2;
             default -> 1;
         };
     }

@@ -180,7 +180,8 @@ final class AgedRepository {
                         List.of(),
                         List.of(),
                         Set.of(),
-                        ChangedFiles.UNKNOWN, null));
+                        ChangedFiles.UNKNOWN,
+                        null));
     }
 
     private void segment(ObjectName name) {

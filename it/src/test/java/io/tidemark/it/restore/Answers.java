@@ -73,13 +73,15 @@ record Answers(Cluster cluster) {
     }
 
     String refusedRestore(int code, String... options) {
-        List<String> words = new ArrayList<>(List.of("--to", cluster.directory().resolve("refused").toString()));
+        List<String> words = new ArrayList<>(
+                List.of("--to", cluster.directory().resolve("refused").toString()));
         words.addAll(List.of(options));
         return cluster.fails(code, "restore", words.toArray(String[]::new));
     }
 
     void expireAllBut(int last) {
-        cluster.run("expire", "--set=cluster.prod.retention.keep-last=" + last, "--set=cluster.prod.retention.grace=0s");
+        cluster.run(
+                "expire", "--set=cluster.prod.retention.keep-last=" + last, "--set=cluster.prod.retention.grace=0s");
     }
 
     /** Promotes a server whose WAL is refused, as the manual says. */

@@ -53,8 +53,8 @@ final class BrokenWalTest {
         }
         server.stopAtOnce();
         Mishaps.resetWal(cluster, server);
- server.start();
- }
+        server.start();
+    }
 
     private void write() throws SQLException {
         try (Connection session = server.connect()) {
@@ -74,7 +74,7 @@ final class BrokenWalTest {
     void resetWal_isAGapForEveryone_untilTheNextBackup() throws Exception {
         Ledger.State before = ledger.last().state();
         crashAndReset(0);
- write();
+        write();
 
         requireGapForEveryone();
         String edge = answers.until();
@@ -86,7 +86,8 @@ final class BrokenWalTest {
         assertThat(answers.checked("WARN")).anyMatch(line -> line.contains(BREAK));
         assertThat(cluster.run("timeline").output()).contains("WAL begins anew");
         assertThat(cluster.recovered("latest")).isEqualTo(ledger.last().state());
-        assertThat(answers.refusedRestore(4, "--backup", answers.backups().get(0))).contains(BREAK);
+        assertThat(answers.refusedRestore(4, "--backup", answers.backups().get(0)))
+                .contains(BREAK);
     }
 
     @Test
@@ -112,7 +113,7 @@ final class BrokenWalTest {
     void serverThatWasSetBack_andArchivedNothingUntilTheNextName_leavesAGapToo() throws Exception {
         List<Path> data = List.of(server.dataDirectory());
         server.stop();
-        Mishaps.snapshot( data, "-snapshot");
+        Mishaps.snapshot(data, "-snapshot");
         Ledger other = ledger.branchAt(ledger.last().number(), 133_003);
         server.start();
         write();
@@ -140,13 +141,11 @@ final class BrokenWalTest {
     void recoveryThatWasPlannedBeforeTheReset_stopsThere_andPromotesNoServer() throws Exception {
         PostgresServer copy = cluster.restore("copy", "--action", "promote");
         crashAndReset(0);
- write();
+        write();
 
         copy.tryStart();
         Cluster.awaitStop(copy);
 
         assertThat(copy.lastLog()).contains(BREAK).doesNotContain("archive recovery complete");
     }
-
-
 }

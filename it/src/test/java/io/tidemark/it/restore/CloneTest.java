@@ -43,7 +43,7 @@ final class CloneTest {
         production = clone.branchAt(clone.last().number(), 133_005);
         data = List.of(server.dataDirectory());
         server.stop();
-        Mishaps.snapshot( data, "-other");
+        Mishaps.snapshot(data, "-other");
         runClone();
         server.start();
         try (Connection session = server.connect()) {
@@ -93,13 +93,16 @@ final class CloneTest {
         assertThat(answers.info()).contains("[conflicting-wal]").doesNotContain("prod: OK");
         assertThat(cluster.recovered("common", "--time", answers.until())).isIn(production.states());
         List<String> names = offered();
-        assertThat(cluster.recovered("refused", "--branch", names.get(0))).isEqualTo(production.last().state());
-        assertThat(cluster.recovered("stored", "--branch", names.get(1))).isEqualTo(clone.last().state());
+        assertThat(cluster.recovered("refused", "--branch", names.get(0)))
+                .isEqualTo(production.last().state());
+        assertThat(cluster.recovered("stored", "--branch", names.get(1)))
+                .isEqualTo(clone.last().state());
     }
 
     @Test
     void keptRefusedBranch_isRestoredWithoutAQuestion_andItsBackupStays() throws Exception {
-        assertThat(cluster.run("timeline", "--keep-branch", offered().get(0)).said()).contains("pg_promote");
+        assertThat(cluster.run("timeline", "--keep-branch", offered().get(0)).said())
+                .contains("pg_promote");
         answers.expireAllBut(1);
 
         assertThat(cluster.recovered("kept")).isEqualTo(production.last().state());
@@ -120,7 +123,7 @@ final class CloneTest {
         assertThat(answers.checked("FAIL")).isEmpty();
         assertThat(cluster.recovered("kept")).isEqualTo(clone.last().state());
 
-        Mishaps.snapshot( data, "-third");
+        Mishaps.snapshot(data, "-third");
         server.start();
         try (Connection session = server.connect()) {
             clone.write(session, 10);

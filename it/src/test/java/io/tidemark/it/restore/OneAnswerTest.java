@@ -49,12 +49,16 @@ final class OneAnswerTest {
             receiver.kill();
         }
 
-        JsonObject timeline = Answers.objects(answers.json("timeline"), "timelines").findFirst().orElseThrow();
+        JsonObject timeline = Answers.objects(answers.json("timeline"), "timelines")
+                .findFirst()
+                .orElseThrow();
 
-        assertThat(Answers.objects(timeline, "recoverable").map(span -> span.get("until").getAsString()))
+        assertThat(Answers.objects(timeline, "recoverable")
+                        .map(span -> span.get("until").getAsString()))
                 .containsExactly(answers.until());
         assertThat(cluster.run("timeline").output()).doesNotContain("cannot be restored");
-        assertThat(cluster.recovered("edge", "--time", answers.until())).isEqualTo(ledger.last().state());
+        assertThat(cluster.recovered("edge", "--time", answers.until()))
+                .isEqualTo(ledger.last().state());
     }
 
     /** Answers as S3 does for objects that a rule has moved to Glacier. */
@@ -96,7 +100,8 @@ final class OneAnswerTest {
             assertThat(cluster.run("timeline").output()).contains("WAL cannot be read: " + cold);
             assertThat(cluster.recovered("latest")).isEqualTo(ledger.last().state());
 
-            bucket.setGate(new Glacier(Set.of(old + "/manifest", old + "/pack/00/00000000", old + "/pack/01/00000001")));
+            bucket.setGate(
+                    new Glacier(Set.of(old + "/manifest", old + "/pack/00/00000000", old + "/pack/01/00000001")));
             assertThat(answers.info()).contains(label);
             assertThat(cluster.recovered("again")).isEqualTo(ledger.last().state());
 

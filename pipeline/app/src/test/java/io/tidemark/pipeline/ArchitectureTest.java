@@ -397,7 +397,6 @@ final class ArchitectureTest {
         return String.join(".", List.of(parts).subList(0, Math.min(4, parts.length)));
     }
 
-
     /**
      * Only the view adds up the forms of WAL. The classes named here are second opinions, or they write, copy, delete or audit single objects.
      */
@@ -406,18 +405,22 @@ final class ArchitectureTest {
         String catalog = "io.tidemark.pipeline.repository.catalog.";
         DescribedPredicate<JavaClass> outside = resideOutsideOfPackages(
                         catalog + ".", tree("archive.receive"), tree("maintenance.verify"))
-                .and(DescribedPredicate.describe(
-                        "are no second opinion, and do not handle single objects",
-                        type -> !type.getName()
-                                .matches(".*\\.(AbsenceProof|RepositorySearch|UnfinishedSegment|Copy|WalExpiry|LockExtension|UnfinishedChanges)(\\$.*)?")));
+                .and(
+                        DescribedPredicate.describe(
+                                "are no second opinion, and do not handle single objects",
+                                type -> !type.getName()
+                                        .matches(
+                                                ".*\\.(AbsenceProof|RepositorySearch|UnfinishedSegment|Copy|WalExpiry|LockExtension|UnfinishedChanges)(\\$.*)?")));
         noClasses()
                 .that(outside)
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching(".*\\.(StreamedSegments|StreamedWal|PieceNames|PartialSegments|WalFileReader|ListedWal)")
+                .haveNameMatching(
+                        ".*\\.(StreamedSegments|StreamedWal|PieceNames|PartialSegments|WalFileReader|ListedWal)")
                 .orShould()
                 .callConstructorWhere(DescribedPredicate.describe(
-                        "it builds a reader of segments", call -> call.getTargetOwner().isEquivalentTo(StoredSegments.class)))
+                        "it builds a reader of segments",
+                        call -> call.getTargetOwner().isEquivalentTo(StoredSegments.class)))
                 .because("copies of the rules disagree, and users lose rows")
                 .check(ALL);
     }

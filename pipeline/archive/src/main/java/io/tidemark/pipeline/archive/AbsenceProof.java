@@ -108,7 +108,8 @@ final class AbsenceProof {
         // writeTimeLineHistory.
         if (file instanceof WalFileName.History history && history.timeline().number() > 1) {
             return anyOnTimeline(history.timeline())
-                    .switchIfEmpty(new PieceNames(repository.store(), system).pieces(history.timeline(), Lsn.INVALID)
+                    .switchIfEmpty(new PieceNames(repository.store(), system)
+                            .pieces(history.timeline(), Lsn.INVALID)
                             .next()
                             .map(piece -> "streamed WAL of the timeline is there: " + piece.objectName()))
                     .switchIfEmpty(Mono.defer(() -> descendant(history.timeline(), Lsn.INVALID)));

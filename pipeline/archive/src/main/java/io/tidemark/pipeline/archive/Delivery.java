@@ -167,12 +167,14 @@ final class Delivery {
         }
         AtomicReference<Boolean> beginsAnew = new AtomicReference<>();
         Mono<ByteBuf> refusal = Mono.fromCallable(() -> origin.control()
-                        .filter(control -> control.redo().isBefore(segment.name().start(origin.segmentSize())))
+                        .filter(control ->
+                                control.redo().isBefore(segment.name().start(origin.segmentSize())))
                         .orElse(null))
                 .subscribeOn(files)
                 .flatMap(earlier -> Mono.error(new RefusedForSafety(
                         "WAL " + segment + " " + GapCause.BREAK.words() + ", so this recovery cannot get its commits",
-                        "restore a later backup, or name a target before " + segment.name().start(origin.segmentSize()))));
+                        "restore a later backup, or name a target before "
+                                + segment.name().start(origin.segmentSize()))));
         return wal.doOnNext(buffer -> {
                     if (beginsAnew.get() == null) {
                         beginsAnew.set(Seam.isNewBeginning(buffer.nioBuffer()));

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.archive.Answer.InDoubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.standby.Lack;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;

@@ -10,7 +10,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.standby.Lack;
-import io.tidemark.pipeline.repository.catalog.view.CommitsAfter;
 import io.tidemark.pipeline.archive.standby.OtherTimelines;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
 import io.tidemark.pipeline.archive.standby.StandbyOptions;
@@ -28,6 +27,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.view.CommitsAfter;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import io.tidemark.sinks.ObjectStore;
 import java.io.IOException;
@@ -67,13 +67,14 @@ final class StandbyLag {
      */
     List<Lack> after(Lsn replayed, Lsn position, int segmentsToCount) {
         return inEach(repository -> {
-            CommitsAfter search = new CommitsAfter(
-                    origin.system(), origin.segmentSize(), position, segmentsToCount);
+            CommitsAfter search = new CommitsAfter(origin.system(), origin.segmentSize(), position, segmentsToCount);
             Mono<Lack> found = watch.limited(repository, keyLimit)
                     .use(opened -> sequential(() -> {
                         TimelinePath path = path(replayed, opened.objects());
                         return search.list(opened.store(), path)
-                                ? search.read(opened.objects(), path).map(commits -> Lack.of(repository.name(), search, commits)).orElse(null)
+                                ? search.read(opened.objects(), path)
+                                        .map(commits -> Lack.of(repository.name(), search, commits))
+                                        .orElse(null)
                                 : null;
                     }))
                     .onErrorResume(
@@ -81,7 +82,8 @@ final class StandbyLag {
                                     && withoutArchive == WithoutArchive.GO_ON
                                     && !search.reach().isValid(),
                             why -> byNames(repository, search, replayed, (KeysFailed) why));
-            return watched(repository, found).onErrorResume(Exception.class, why -> Mono.just(Lack.of(repository.name(), search, why)));
+            return watched(repository, found)
+                    .onErrorResume(Exception.class, why -> Mono.just(Lack.of(repository.name(), search, why)));
         });
     }
 

@@ -83,12 +83,11 @@ final class UnstoredCommits {
         return window.gaps() > 0 || window.conflict() != null
                 ? Optional.of(known)
                 : awaitOptional(repository
-                        .use(opened -> sequential(() -> new WalEnds(opened.objects(), origin.system(), size).reach(path, known)))
+                        .use(opened -> sequential(
+                                () -> new WalEnds(opened.objects(), origin.system(), size).reach(path, known)))
                         .timeout(PATIENCE, files)
                         .onErrorComplete());
     }
-
-
 
     private Optional<Instant> firstCommitAfter(Lsn stored) {
         List<Instant> commits = new ArrayList<>();

@@ -150,7 +150,8 @@ public final class TimelineCommand implements Verb {
     private void keep(CommandContext context, BranchName branch) {
         if (html != null || abandon != null || undo || system != null) {
             throw new UsageError(
-                    "--keep-branch goes only with --repository and --json", "to take a decision back, keep the other branch");
+                    "--keep-branch goes only with --repository and --json",
+                    "to take a decision back, keep the other branch");
         }
         new ExpireOperation(context.site(), context.cluster())
                 .keep(context.configuration().repositories(chosen), branch, kept -> {

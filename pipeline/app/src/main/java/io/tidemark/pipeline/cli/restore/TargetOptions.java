@@ -6,8 +6,8 @@ import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -144,7 +144,9 @@ final class TargetOptions {
                         system == null
                                 ? null
                                 : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
-                        branches.stream().map(name -> BranchName.parse("--branch", name)).toList(),
+                        branches.stream()
+                                .map(name -> BranchName.parse("--branch", name))
+                                .toList(),
                         List.of()),
                 Destination.copy(directory));
     }

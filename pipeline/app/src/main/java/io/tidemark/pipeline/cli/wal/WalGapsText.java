@@ -53,7 +53,8 @@ final class WalGapsText {
         if (blocking != null) {
             lines.add("  no restore can reach the newest moment until you take a new backup: `tidemark backup`");
             if (blocking.cause() == GapCause.MISSING || blocking.cause() == GapCause.EXPIRED) {
-                lines.add("  if another repository has the missing segments: " + ShownCommand.of("copy", "--to", repository));
+                lines.add("  if another repository has the missing segments: "
+                        + ShownCommand.of("copy", "--to", repository));
             }
         }
         return lines;

@@ -188,7 +188,8 @@ record Primary(
                     .ofType(CatalogName.Segment.class)
                     .filter(name -> name.segment().fits(size))
                     .map(name -> name.segment().end(size));
-            Flux<Lsn> streamed = new PieceNames(repository.store(), system).pieces(timeline, flushed.alignedDown(size.bytes()))
+            Flux<Lsn> streamed = new PieceNames(repository.store(), system)
+                    .pieces(timeline, flushed.alignedDown(size.bytes()))
                     .map(StreamPiece::end);
             stored = await(archived.concatWith(streamed).reduce(stored, BinaryOperator.maxBy(Lsn::compareTo)));
         }

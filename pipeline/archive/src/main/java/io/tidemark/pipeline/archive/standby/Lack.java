@@ -44,7 +44,6 @@ public record Lack(String words, Lsn reach, @Nullable Instant latest) {
         return lacks.stream().map(Lack::reach).max(Lsn::compareTo).orElse(Lsn.INVALID);
     }
 
-
     /** Returns the lack for the commits that a search has found. */
     public static Lack of(String repository, CommitsAfter search, CommitsAfter.Found found) {
         return new Lack(

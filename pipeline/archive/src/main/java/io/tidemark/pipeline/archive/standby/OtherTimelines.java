@@ -39,7 +39,8 @@ public final class OtherTimelines {
         }
         Instant own = requireNonNullElse(state.lastCommit(), Instant.EPOCH);
         Lsn archived = state.replayed().plus(-log.segmentSize().bytes());
-        for (LogSpan span : new WalEnds(log).spansFrom(WalSegmentName.of(path.timeline(), archived, log.segmentSize()))) {
+        for (LogSpan span :
+                new WalEnds(log).spansFrom(WalSegmentName.of(path.timeline(), archived, log.segmentSize()))) {
             int order = span.timeline().compareTo(path.timeline());
             Instant last = order < 0
                     ? own

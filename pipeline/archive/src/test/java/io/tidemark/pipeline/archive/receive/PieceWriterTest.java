@@ -116,7 +116,8 @@ final class PieceWriterTest {
         for (Repository repository : targets.all()) {
             StreamedSegments streamed = new StreamedSegments(repository.objects(), SYSTEM);
             ByteBuffer read = ByteBuffer.allocate(wal.length);
-            streamed.names().pieces()
+            streamed.names()
+                    .pieces()
                     .collectList()
                     .block()
                     .forEach(piece -> read.put(streamed.read(piece).block()));

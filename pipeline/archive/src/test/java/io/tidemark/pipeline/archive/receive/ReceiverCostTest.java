@@ -66,8 +66,9 @@ final class ReceiverCostTest {
             Lsn start = new Lsn(number * SIZE.bytes());
             if (number % 5_000 == 0 && !timeline.equals(TIMELINE)) {
                 piece(timeline, start, 100);
-                bucket.names.add(
-                        new TimelineMark(SYSTEM, timeline, TimelineMark.Subject.TIMELINE, 2).objectName().value());
+                bucket.names.add(new TimelineMark(SYSTEM, timeline, TimelineMark.Subject.TIMELINE, 2)
+                        .objectName()
+                        .value());
                 promoteTo(timeline.number() + 1);
             } else {
                 archive(WalSegmentName.of(timeline, start, SIZE));

@@ -63,8 +63,10 @@ final class WalOfBackup {
         return Mono.defer(() -> {
             Reading reading = new Reading(records);
             return segments()
-                    .transform(
-                            inTurn(segment -> WalView.archived(target.objects(), system).content(segment, size), 1))
+                    .transform(inTurn(
+                            segment ->
+                                    WalView.archived(target.objects(), system).content(segment, size),
+                            1))
                     .doOnNext(reading::feed)
                     .takeUntil(buffer -> reading.isOver() || !isWanted.getAsBoolean())
                     .then(Mono.fromSupplier(() -> !isWanted.getAsBoolean() || reading.isWhole()));

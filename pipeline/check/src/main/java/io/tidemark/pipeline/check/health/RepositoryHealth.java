@@ -170,11 +170,14 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                     weighed(Finding.failed(
                             Concern.WAL_MISSING.probe(),
                             FailureKind.INTEGRITY,
-                            repository + ": no restore gets beyond " + at(window.until()) + ", because WAL " + first + " " + stop.cause().words(),
+                            repository + ": no restore gets beyond " + at(window.until()) + ", because WAL " + first
+                                    + " " + stop.cause().words(),
                             window.conflict() != null
                                     ? StoredHistory.NEW_NUMBER
                                     : "take a new backup now (`tidemark backup`): moments after it can be restored again"
-                                            + stop.remedy().map(". The store has said: "::concat).orElse(""))));
+                                            + stop.remedy()
+                                                    .map(". The store has said: "::concat)
+                                                    .orElse(""))));
             return;
         }
         Optional<Inventory> system = outlook.production().among(outlook.systems());

@@ -47,8 +47,8 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                 .findFirst()
                 .ifPresent(stop -> found.warn(
                         Concern.OLD_WAL_MISSING,
-                        repository + ": WAL " + stop.getKey() + " " + stop.getValue().cause().words()
-                                + ": no restore from an earlier backup gets past it",
+                        repository + ": WAL " + stop.getKey() + " "
+                                + stop.getValue().cause().words() + ": no restore from an earlier backup gets past it",
                         stop.getValue().remedy().orElse("`tidemark timeline` shows which time is lost")));
         if (outlook.systems().stream().allMatch(system -> system.rivals() == 0)) {
             found.ok(Concern.CONFLICTING_WAL, repository + ": no WAL was written twice");
@@ -136,7 +136,8 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                     .filter(rivals -> rivals.timeline().equals(open.timeline()))
                     .map(rivals -> text(rivals, system.segmentSize()))
                     .findFirst()
-                    .orElse("timeline " + open.timeline().number() + " was written twice, from " + open.refused().file() + " on");
+                    .orElse("timeline " + open.timeline().number() + " was written twice, from "
+                            + open.refused().file() + " on");
             found.fail(
                     Concern.CONFLICTING_WAL,
                     FailureKind.INTEGRITY,
@@ -156,7 +157,9 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
                 found.warn(Concern.CONFLICTING_WAL, text, BRANCHES);
             }
         }
-        if (system.rivals() > 0 && system.rivalWal().isEmpty() && system.marks().branches().isEmpty()) {
+        if (system.rivals() > 0
+                && system.rivalWal().isEmpty()
+                && system.marks().branches().isEmpty()) {
             found.warn(
                     Concern.CONFLICTING_WAL,
                     repository + ": " + system.rivals() + " files under " + system.system()
@@ -170,8 +173,6 @@ record StoredHealth(Observation.Repository repository, Outlook outlook, Findings
         return backup.timeline().compareTo(rivals.timeline()) <= 0
                 && Objects.requireNonNull(rivals.refused().last()).end(size).isAfter(backup.redo());
     }
-
-
 
     private static String text(RivalWal rivals, @Nullable WalSegmentSize size) {
         return "timeline " + rivals.timeline().number() + " was written twice, from segment " + rivals.from()

@@ -63,7 +63,9 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
             if (parent == null || begun == null || begun.plus(WARNS_FOR).isBefore(clock.instant())) {
                 continue;
             }
-            List<LogSpan> own = wal.spans(size).stream().filter(span -> span.timeline().equals(parent.timeline())).toList();
+            List<LogSpan> own = wal.spans(size).stream()
+                    .filter(span -> span.timeline().equals(parent.timeline()))
+                    .toList();
             List<LogSpan> after = LogSpan.between(own, parent.end(), LogSpan.END, size);
             long commits = after.isEmpty() || !isWithoutTarget(repository, system, timeline)
                     ? 0
@@ -85,8 +87,6 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
             }
         }
     }
-
-
 
     private static boolean isWithoutTarget(Repository repository, Inventory system, TimelineId timeline) {
         return await(repository

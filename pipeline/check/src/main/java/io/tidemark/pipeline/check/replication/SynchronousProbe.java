@@ -112,20 +112,14 @@ public record SynchronousProbe(
             if (checked.requirement() == Requirement.REQUIRED) {
                 checked.examine(
                         report,
-                        (weighing, repository) -> commit(
-                                weighing,
-                                connection,
-                                new WalEnds(repository.objects(), system, size),
-                                checked));
+                        (weighing, repository) ->
+                                commit(weighing, connection, new WalEnds(repository.objects(), system, size), checked));
             }
         }
     }
 
     private static void commit(
-            ProbeReport report,
-            PostgresConnection connection,
-            WalEnds stored,
-            CheckedRepository repository) {
+            ProbeReport report, PostgresConnection connection, WalEnds stored, CheckedRepository repository) {
         Lsn message = Lsn.parse(
                 String.valueOf(await(connection.query(COMMIT)).single().text("lsn")));
         // The commit record follows the message.

@@ -48,7 +48,10 @@ final class RivalsHealthTest {
         fixture.segments(2, 6);
         fixture.backup();
         rival(4);
-        fixture.put(ObjectNames.history(RepositoryFixture.SYSTEM, TimelineId.of(2)), Facts.HISTORY, "1\t0/6000100\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8));
+        fixture.put(
+                ObjectNames.history(RepositoryFixture.SYSTEM, TimelineId.of(2)),
+                Facts.HISTORY,
+                "1\t0/6000100\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8));
 
         assertThat(only().verdict()).isEqualTo(Verdict.WARN);
     }

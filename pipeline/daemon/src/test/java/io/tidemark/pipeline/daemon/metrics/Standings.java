@@ -107,7 +107,8 @@ final class Standings {
                 0,
                 null,
                 0,
-                Collections.emptySortedMap(), null);
+                Collections.emptySortedMap(),
+                null);
         return new Standing.Repository(
                 name,
                 requirement,

@@ -109,7 +109,8 @@ final class WatchedHost implements AutoCloseable {
                     List.of(),
                     List.of(),
                     Set.of(),
-                    ChangedFiles.NONE, null);
+                    ChangedFiles.NONE,
+                    null);
             repository.put(
                     ObjectNames.segment(Backups.SYSTEM, Wal.segment(1, segment++)),
                     new byte[1],

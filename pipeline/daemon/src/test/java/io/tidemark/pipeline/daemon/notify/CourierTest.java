@@ -114,7 +114,8 @@ final class CourierTest {
                 damaged,
                 null,
                 0,
-                Collections.emptySortedMap(), null);
+                Collections.emptySortedMap(),
+                null);
         Standing.Repository repository = new Standing.Repository(
                 "local",
                 Requirement.REQUIRED,

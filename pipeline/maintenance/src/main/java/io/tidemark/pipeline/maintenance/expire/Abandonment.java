@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.exceptions.Mark;
 
 /**
  * Records in the repositories that a timeline is abandoned, or takes that back. Nothing is deleted: restores then pass the timeline
@@ -74,7 +73,8 @@ public record Abandonment(MarkWriter writer) {
             if (number > 0) {
                 writer.put(
                         found.repository(),
-                        new TimelineMark(found.system().system(), timeline, TimelineMark.Subject.TIMELINE, number).objectName(),
+                        new TimelineMark(found.system().system(), timeline, TimelineMark.Subject.TIMELINE, number)
+                                .objectName(),
                         "abandoned",
                         line.getBytes(StandardCharsets.UTF_8));
             }

@@ -36,7 +36,11 @@ public record BranchKeeping(MarkWriter writer) {
      *
      * @param remedy what the server of this branch still needs; null if nothing
      */
-    public record Kept(String repository, long timeline, String branch, @Message @Nullable String remedy) {}
+    public record Kept(
+            String repository,
+            long timeline,
+            String branch,
+            @Message @Nullable String remedy) {}
 
     /** Puts the same decision into each repository that has the system. Running it again completes an interrupted run. */
     void record(List<Repository> repositories, BranchName typed, Consumer<Kept> done) {
@@ -70,7 +74,8 @@ public record BranchKeeping(MarkWriter writer) {
         TimelineId timeline = kept.branch().timeline();
         ObjectName name = new TimelineMark(system, timeline, TimelineMark.Subject.BRANCH, kept.number()).objectName();
         if (!writer.put(repository, name, "branch", kept.line())) {
-            throw new Busy("another process has decided about timeline " + timeline.number() + " in " + repository + " right now");
+            throw new Busy("another process has decided about timeline " + timeline.number() + " in " + repository
+                    + " right now");
         }
         WalView now = new WalView(new Inventory(repository, system));
         String remedy = Optional.ofNullable(now.system().segmentSize())
@@ -91,7 +96,8 @@ public record BranchKeeping(MarkWriter writer) {
     /** The names count, because a decision that cannot be read still takes its number. */
     private static int lastNumber(List<Repository> repositories, SystemIdentifier system, TimelineId timeline) {
         return repositories.stream()
-                .flatMap(repository -> awaitList(repository.objects().names(ObjectNames.abandonedPrefix(system))).stream())
+                .flatMap(repository ->
+                        awaitList(repository.objects().names(ObjectNames.abandonedPrefix(system))).stream())
                 .map(name -> ObjectNames.parse(name).orElse(null) instanceof TimelineMark mark
                                 && mark.timeline().equals(timeline)
                                 && mark.subject() == TimelineMark.Subject.BRANCH

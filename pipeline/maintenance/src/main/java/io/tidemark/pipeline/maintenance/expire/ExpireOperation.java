@@ -152,7 +152,9 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
             TimelineId timeline,
             Abandonment.Decision decision,
             Consumer<String> done) {
-        inAll(repositories, opened -> new Abandonment(MarkWriter.of(site)).record(opened, system, timeline, decision, done));
+        inAll(
+                repositories,
+                opened -> new Abandonment(MarkWriter.of(site)).record(opened, system, timeline, decision, done));
     }
 
     /** Records in all repositories that open which branch of conflicting WAL is production. */
@@ -175,8 +177,8 @@ public record ExpireOperation(Site site, ClusterSettings cluster) {
             }
             if (!opened.isEmpty()) {
                 work.accept(opened);
- }
- } finally {
+            }
+        } finally {
             opened.forEach(Repository::close);
         }
         if (!failures.isEmpty()) {

@@ -19,8 +19,8 @@ import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
-import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -90,7 +90,7 @@ record KnownTimelines(
                 .map(size -> {
                     RecoveryModel stored = reader.model(size, complete);
                     reader.examine(stored.timelines(), any -> true);
- return new SystemModels(stored, reader.sound(stored));
+                    return new SystemModels(stored, reader.sound(stored));
                 });
     }
 }

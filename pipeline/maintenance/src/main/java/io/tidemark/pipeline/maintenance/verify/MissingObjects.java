@@ -79,7 +79,7 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
     List<Damage> wal(NeededWal needed, WalSegmentSize size, Set<String> verified) {
         List<LogSpan> expected = new ArrayList<>();
         SegmentRuns names = system.segments().copy();
- names.leaveOut(size);
+        names.leaveOut(size);
         Timelines listed = new Timelines(
                 system.readHistories((timeline, why) -> Unreadable.isAboutOneObject(why)), names, List.of(), size);
         for (TimelineId timeline : listed.wal().timelines()) {

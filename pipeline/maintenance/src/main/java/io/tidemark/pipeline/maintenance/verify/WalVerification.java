@@ -189,10 +189,12 @@ final class WalVerification {
     private void broken(WalSegmentName blamed, WalSegmentName next, WalEnd end) {
         if (!wal.hasBranches()) {
             damage.add(Damage.of(
-                    wal.name(blamed),
-                    Damage.Kind.BROKEN_CHAIN,
-                    "WAL " + next + " does not continue the segment before it, so a recovery ends there: " + end,
-                    wal.now()).withSegments(List.of(new LogSpan(next, next))));
+                            wal.name(blamed),
+                            Damage.Kind.BROKEN_CHAIN,
+                            "WAL " + next + " does not continue the segment before it, so a recovery ends there: "
+                                    + end,
+                            wal.now())
+                    .withSegments(List.of(new LogSpan(next, next))));
         }
     }
 }

@@ -63,7 +63,8 @@ final class CopyTest {
 
     @Test
     void markOfAnAbandonedTimeline_isCopied() {
-        ObjectName mark = new TimelineMark(RepositoryFixture.SYSTEM, TimelineId.of(2), TimelineMark.Subject.TIMELINE, 1).objectName();
+        ObjectName mark = new TimelineMark(RepositoryFixture.SYSTEM, TimelineId.of(2), TimelineMark.Subject.TIMELINE, 1)
+                .objectName();
         fixture.put(mark, "abandoned", new byte[] {1});
 
         assertThat(copy(fixture.store, target).problems()).isEmpty();

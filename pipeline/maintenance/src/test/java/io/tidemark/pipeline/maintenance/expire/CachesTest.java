@@ -9,9 +9,9 @@ import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.production.RepeatedLook;
-import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.nio.charset.StandardCharsets;
@@ -99,8 +99,7 @@ final class CachesTest {
         IntFunction<RecoveryWindow> after =
                 minutes -> look.at(repository, null, begin.plus(Duration.ofMinutes(minutes)))
                         .window();
-        Supplier<RecoveryWindow> fresh =
-                () -> new WalView(new Inventory(estate.repository, Estate.SYSTEM)).window();
+        Supplier<RecoveryWindow> fresh = () -> new WalView(new Inventory(estate.repository, Estate.SYSTEM)).window();
         estate.backup(null);
         assertThat(after.apply(0)).isEqualTo(fresh.get());
         assertThat(store.taken()).contains("LIST ");

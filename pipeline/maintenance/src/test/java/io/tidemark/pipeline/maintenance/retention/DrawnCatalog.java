@@ -217,9 +217,12 @@ final class DrawnCatalog {
                                         .filter(one -> one.harm != Harm.KNOWN)
                                         .map(Taken::header)
                                         .toList())
-                        .without(new KnownDamage(List.of(), Map.of(), damaged.stream()
-                                .filter(one -> one.line.system.equals(system))
-                                .map(one -> new LogSpan(one.name(), one.name()))
-                                .toList())));
+                        .without(new KnownDamage(
+                                List.of(),
+                                Map.of(),
+                                damaged.stream()
+                                        .filter(one -> one.line.system.equals(system))
+                                        .map(one -> new LogSpan(one.name(), one.name()))
+                                        .toList())));
     }
 }

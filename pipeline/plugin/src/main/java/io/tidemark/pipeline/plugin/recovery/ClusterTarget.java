@@ -32,7 +32,9 @@ final class ClusterTarget {
                     null,
                     backup.isEmpty() ? null : new BackupLabel(backup),
                     null,
-                    branches.stream().map(name -> BranchName.parse("--branch", name)).toList(),
+                    branches.stream()
+                            .map(name -> BranchName.parse("--branch", name))
+                            .toList(),
                     List.of());
         } catch (IllegalArgumentException wrong) {
             throw new UsageError("cannot use spec.bootstrap.recovery.recoveryTarget: " + wrong.getMessage(), wrong);

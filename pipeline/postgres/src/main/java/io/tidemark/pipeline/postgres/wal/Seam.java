@@ -21,7 +21,8 @@ public record Seam(Lsn start, Lsn end, @Nullable Lsn previous, Lsn last, Lsn unf
         if (segment.remaining() < WalPageHeader.LONG_BYTES + RecordHeader.BYTES) {
             return false;
         }
-        ByteBuffer first = segment.slice(segment.position() + WalPageHeader.LONG_BYTES, RecordHeader.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer first = segment.slice(segment.position() + WalPageHeader.LONG_BYTES, RecordHeader.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN);
         return !WalPageHeader.read(segment.slice()).has(WalPageHeader.FIRST_IS_CONTINUATION)
                 && first.getInt(0) != 0
                 && !RecordHeader.read(first).previous().isValid();

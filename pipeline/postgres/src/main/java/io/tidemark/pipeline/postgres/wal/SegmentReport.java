@@ -33,7 +33,7 @@ public record SegmentReport(
         @Nullable Lsn tdeFrom,
         List<WalRecord> parameterChanges,
         @Nullable Lsn unreadFrom,
- @Nullable Seam seam) {
+        @Nullable Seam seam) {
     /** If a report has so many, there may be more. */
     public static final int MAX_TDE_RECORDS = 4096;
 

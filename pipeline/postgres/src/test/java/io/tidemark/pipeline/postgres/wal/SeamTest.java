@@ -49,7 +49,9 @@ final class SeamTest {
 
         assertThat(isBroken(own)).isFalse();
         assertThat(isBroken(List.of(own.get(1), other.get(2)))).isTrue();
-        assertThat(isBroken(List.of(own.get(1), other.get(3)))).as("a segment is missing between them").isFalse();
+        assertThat(isBroken(List.of(own.get(1), other.get(3))))
+                .as("a segment is missing between them")
+                .isFalse();
     }
 
     @ParameterizedTest
@@ -76,7 +78,8 @@ final class SeamTest {
 
         assertThat(seams(reset)).extracting(Seam::beginsAnew).containsExactly(true, false);
         assertThat(Seam.isNewBeginning(ByteBuffer.wrap(all))).isTrue();
-        assertThat(Seam.isNewBeginning(ByteBuffer.wrap(all, SIZE.bytes(), SIZE.bytes()))).isFalse();
+        assertThat(Seam.isNewBeginning(ByteBuffer.wrap(all, SIZE.bytes(), SIZE.bytes())))
+                .isFalse();
         assertThat(Seam.isNewBeginning(ByteBuffer.allocate(SIZE.bytes()))).isFalse();
     }
 }

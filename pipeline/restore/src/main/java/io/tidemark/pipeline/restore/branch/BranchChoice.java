@@ -108,9 +108,13 @@ public final class BranchChoice {
                 .orElse(redo);
         if (timelines.reach(path, first).end(size).isBefore(redo)) {
             requireBackupsBranch(asked(until));
-            return twice.tailSet(redo, true).isEmpty() ? WalBranch.only(wal, List.of()) : follow(wal, until, redo, twice);
+            return twice.tailSet(redo, true).isEmpty()
+                    ? WalBranch.only(wal, List.of())
+                    : follow(wal, until, redo, twice);
         }
-        return named.isEmpty() && twice.tailSet(first, true).isEmpty() ? WalBranch.only(wal, List.of()) : follow(wal, until, first, twice);
+        return named.isEmpty() && twice.tailSet(first, true).isEmpty()
+                ? WalBranch.only(wal, List.of())
+                : follow(wal, until, first, twice);
     }
 
     /** On an earlier timeline, a promotion has chosen the branch. A user who restores one backup without more WAL has chosen it too. */
@@ -129,14 +133,17 @@ public final class BranchChoice {
         }
         if (open != null && asked.isEmpty()) {
             throw new BranchUndecided(new RefusedForSafety(
-                    "WAL before backup " + backup.label() + " was written more than once, from " + open.refused().file()
+                    "WAL before backup " + backup.label() + " was written more than once, from "
+                            + open.refused().file()
                             + " on, so the backup may be that of a clone, or of a server before it was set back",
-                    (open.stored() == null ? "" : "--branch " + open.stored() + " restores it. To decide for good, ") + open.remedy()));
+                    (open.stored() == null ? "" : "--branch " + open.stored() + " restores it. To decide for good, ")
+                            + open.remedy()));
         }
     }
 
     private boolean isStored(BranchName name) {
-        return await(contents(WalSegmentName.parse(name.file())).any(content -> !content.isRival() && content.isNamed(name)));
+        return await(contents(WalSegmentName.parse(name.file()))
+                .any(content -> !content.isRival() && content.isNamed(name)));
     }
 
     /** Returns the beginnings of the segments on the path that have a rival. */
@@ -174,10 +181,6 @@ public final class BranchChoice {
                 .filter(name -> WalSegmentName.parse(name.file()).start(size).isBefore(until))
                 .toList();
     }
-
-
-
-
 
     private WalBranch follow(WalReach wal, Lsn until, Lsn from, NavigableSet<Lsn> twice) {
         WalBranches tree = new WalBranches();

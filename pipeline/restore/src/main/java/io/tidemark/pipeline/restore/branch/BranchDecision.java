@@ -113,11 +113,13 @@ final class BranchDecision {
     private void requireNoneBeginsAnew(Branch branch) {
         for (Piece loose : tree.loose()) {
             Level level = loose.level();
-            boolean isLeftBehind = end(branch).equals(path.timeline()) && !end(branch).equals(level.file().timeline());
+            boolean isLeftBehind = end(branch).equals(path.timeline())
+                    && !end(branch).equals(level.file().timeline());
             if (asked.isEmpty() && isDisputed(level) && !isLeftBehind && !endsBefore(branch, level)) {
                 throw new IntegrityFailed(
-                        "missing on the way to the target: the WAL before " + loose.content().name() + ", which "
-                                + GapCause.BREAK.words() + ". No backup leads to its commits",
+                        "missing on the way to the target: the WAL before "
+                                + loose.content().name() + ", which " + GapCause.BREAK.words()
+                                + ". No backup leads to its commits",
                         "if its server is production, promote it and take a backup (docs/recover/branches.md). The WAL from before: --branch "
                                 + name(branch));
             }

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.restore.branch;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
-import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -219,7 +219,9 @@ final class ClusterReader {
         return histories.history(system, timeline).onErrorResume(e -> {
             boolean isDamaged = e instanceof TidemarkException known && known.kind() == FailureKind.INTEGRITY;
             // The newest history file may name the way to production, so it must be thawed first.
-            if (!isDamaged && !(Unreadable.isRefused(e) && !timeline.equals(system.inventory().histories().last()))) {
+            if (!isDamaged
+                    && !(Unreadable.isRefused(e)
+                            && !timeline.equals(system.inventory().histories().last()))) {
                 return Mono.error(e);
             }
             note("the history file of timeline " + timeline.number() + " cannot be used: " + e.getMessage());

@@ -102,8 +102,8 @@ public final class DamagedRecord {
                 : "the last moment that can be reached is the transaction of " + TargetTime.setting(last.time())
                         + ": --lsn " + last.lsn();
         return new IntegrityFailed(
-                "the record at " + damage + " in WAL " + file() + " on the way to the target "
-                        + fault + ": recovery would end there",
+                "the record at " + damage + " in WAL " + file() + " on the way to the target " + fault
+                        + ": recovery would end there",
                 damage.isBefore(backup.stop().lsn())
                         ? "backup " + backup.label() + " needs it itself: choose another one with --backup"
                         : nearest);

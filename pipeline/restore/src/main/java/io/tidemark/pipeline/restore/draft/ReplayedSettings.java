@@ -242,7 +242,10 @@ public final class ReplayedSettings {
                 .then(check.report())
                 .doOnNext(report -> {
                     // No metadata has told the plan of a break before such a segment.
-                    Optional.ofNullable(report.seam()).filter(Seam::beginsAnew).map(Seam::start).ifPresent(this::endsAt);
+                    Optional.ofNullable(report.seam())
+                            .filter(Seam::beginsAnew)
+                            .map(Seam::start)
+                            .ifPresent(this::endsAt);
                     if (form.isUnfinished()) {
                         // The metadata of an unfinished segment says nothing about its records.
                         tde.compareAndSet(/* expectedValue= */ false, report.tdeFrom() != null);

@@ -70,7 +70,7 @@ import reactor.core.scheduler.Scheduler;
 public final class RestorePlanner {
     private final RestoreSource source;
     private final Restorable system;
- private final RecoveryGoal goal;
+    private final RecoveryGoal goal;
     private final Destination destination;
     private final PrincipalKeys principals;
     private final OldKeys oldKeys;
@@ -86,8 +86,8 @@ public final class RestorePlanner {
      * @param elsewhere returns what the other repositories say about abandoned timelines and branches
      */
     public RestorePlanner(
- RestoreSource source,
- List<Restorable> systems,
+            RestoreSource source,
+            List<Restorable> systems,
             RestoreRequest request,
             PrincipalKeys principals,
             OldKeys oldKeys,
@@ -95,7 +95,7 @@ public final class RestorePlanner {
             Scheduler files) {
         this.files = files;
         this.oldKeys = oldKeys;
-        
+
         this.source = source;
         this.system = ClusterReader.systemOf(source, request.goal(), systems);
         this.marks = system.marks().and(elsewhere.apply(system.system()));
@@ -108,8 +108,8 @@ public final class RestorePlanner {
 
     /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */
     public Draft draft() {
- StoredCluster stored = reader.read(system);
- leaveOutOddSegments(stored);
+        StoredCluster stored = reader.read(system);
+        leaveOutOddSegments(stored);
         Lsn first =
                 stored.backups().stream().map(Header::redo).min(Lsn::compareTo).orElseThrow();
         EncryptedWalCheck asFound = new EncryptedWalCheck(source, system.system(), principals);
@@ -117,8 +117,8 @@ public final class RestorePlanner {
         stored.countOtherForms(asFound);
         StoredCluster cluster = withExactStarts(withOldWal(stored));
         system.addUnfinished(
-                        cluster.timelines().withAbandoned(marks.abandoned()),
-                        timeline -> timeline.equals(goal.timeline()) || goal.follow() == RecoveryGoal.Follow.CURRENT);
+                cluster.timelines().withAbandoned(marks.abandoned()),
+                timeline -> timeline.equals(goal.timeline()) || goal.follow() == RecoveryGoal.Follow.CURRENT);
         return new DamageDetour(goal, draft(cluster, asFound))
                 .avoiding(cluster.backups(), sound -> draft(cluster.withBackups(sound), asFound));
     }
@@ -146,7 +146,7 @@ public final class RestorePlanner {
         UnarchivedWal found =
                 new WalSurvey(destination, source, cluster.system(), newest, cluster.histories(), oldKeys, files).run();
         cluster.system().add(found, cluster.segmentSize());
-        
+
         Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
         all.putAll(found.timelines());
         return cluster.withHistories(all);
@@ -216,7 +216,8 @@ public final class RestorePlanner {
             return withoutBackup(cluster, choice.backup(), aimed, why, asFound, elsewhere);
         }
         Lsn end = Collections.min(List.of(until, branch.wal().end(timelines.size())));
-        Optional<WalSegmentName> anew = log(cluster, choice, branch).firstBreak(timelines, choice.backup().redo(), end);
+        Optional<WalSegmentName> anew = log(cluster, choice, branch)
+                .firstBreak(timelines, choice.backup().redo(), end);
         if (anew.isPresent()) {
             system.wal().addBreak(anew.get());
             return chooseAndCheck(cluster, aimed, why, asFound);

@@ -212,7 +212,9 @@ public final class SystemChoice {
             return false;
         }
         WalView wal = new WalView(system);
-        return await(wal.log(size).forwards(wal.spans(size),
+        return await(wal.log(size)
+                .forwards(
+                        wal.spans(size),
                         facts -> facts.isCut(LogFacts.Part.RESTORE_POINTS)
                                 || facts.restorePoints().stream()
                                         .anyMatch(point -> point.name().equals(named.name())))

@@ -49,7 +49,7 @@ public final class Restorable {
 
     private final Map<TimelineId, List<CatalogName>> rivalHistories = new HashMap<>();
     private List<Conflict> conflicts = List.of();
- private UnarchivedWal unarchived = new UnarchivedWal();
+    private UnarchivedWal unarchived = new UnarchivedWal();
     private Map<WalSegmentName, RuntimeException> unreadPartials = Map.of();
 
     private Restorable(Inventory inventory, List<CatalogName> asFound) {
@@ -161,8 +161,6 @@ public final class Restorable {
         }
     }
 
-
-
     /** Adds the segments that only streamed pieces or {@code .partial} files hold. This comes last; see {@link ReadableWal#addTo}. */
     public void addUnfinished(Timelines timelines, Predicate<TimelineId> isNamed) {
         List<TimelineHistory> stored = timelines.histories().stream()
@@ -187,8 +185,12 @@ public final class Restorable {
             if (goal.branches().stream().noneMatch(named -> named.timeline().equals(timeline))) {
                 Optional<Conflict> left = conflictOn(timeline);
                 left.filter(Conflict::isDecided).map(Conflict::refused).ifPresent(branches::add);
-                Predicate<String> isSettled = file -> left.filter(one -> one.refused().file().compareTo(file) <= 0).isEmpty();
-                rivalSegments.keySet().removeIf(one -> one.timeline().equals(timeline) && isSettled.test(one.toString()));
+                Predicate<String> isSettled =
+                        file -> left.filter(one -> one.refused().file().compareTo(file) <= 0)
+                                .isEmpty();
+                rivalSegments
+                        .keySet()
+                        .removeIf(one -> one.timeline().equals(timeline) && isSettled.test(one.toString()));
                 rivalHistories.keySet().removeIf(one -> one.equals(timeline) && isSettled.test(one + ".history"));
             }
         }

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore.history;
 
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
-import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -278,21 +278,24 @@ public final class WalSurvey {
 
     /** Returns the segments of which the repository's streamed pieces have more than the file here, as after a standby has lagged. */
     private Set<WalSegmentName> streamedFurther(WalListing listing) throws IOException {
-        
+
         Set<WalSegmentName> further = new HashSet<>(listing.unreadable().keySet());
         further.removeIf(segment -> !stored.isStreamed(segment, segment.end(size), size));
         Map<WalSegmentName, Path> files = new HashMap<>(listing.partials());
         files.putAll(listing.segments());
         for (Map.Entry<WalSegmentName, Path> file : files.entrySet()) {
             WalSegmentName segment = file.getKey();
-            if (stored.isStreamed(segment, segment.start(size).plus(1), size) && !isStored(segment) && !isLeftInside(segment)) {
+            if (stored.isStreamed(segment, segment.start(size).plus(1), size)
+                    && !isStored(segment)
+                    && !isLeftInside(segment)) {
                 WalEnd own = found.reader()
                         .read(
                                 segment,
                                 List.of(file.getValue()),
                                 TimelineHistory.assumed(segment.timeline()),
                                 record -> {});
-                if (own.kind() != WalEnd.Kind.INPUT && stored.isStreamed(segment, WrittenEnd.of(own).plus(1), size)) {
+                if (own.kind() != WalEnd.Kind.INPUT
+                        && stored.isStreamed(segment, WrittenEnd.of(own).plus(1), size)) {
                     further.add(segment);
                 }
             }
@@ -353,7 +356,8 @@ public final class WalSurvey {
                             TimelineHistory.assumed(one.segment().timeline()),
                             WalReader.MAIN_DATA_BYTES)
                     .read(
-                            WalView.archived(repository.objects(), stored.system()).content(one.segment(), size),
+                            WalView.archived(repository.objects(), stored.system())
+                                    .content(one.segment(), size),
                             record -> matches.add(Fingerprint.of(record).equals(one.last()))));
         } catch (StoreException | TidemarkException | CryptoException unreadable) {
             // Other checks report a segment that the repository cannot deliver.

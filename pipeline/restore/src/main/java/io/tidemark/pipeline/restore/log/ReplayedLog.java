@@ -54,7 +54,8 @@ public final class ReplayedLog {
 
     public ReplayedLog(
             RestoreSource source, Restorable held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
-        this.stored = WalView.archived(source.objects(), held.system()).choosing(segment -> branch.objectOf(held.system(), segment))
+        this.stored = WalView.archived(source.objects(), held.system())
+                .choosing(segment -> branch.objectOf(held.system(), segment))
                 .withUnfinished(size, path.history());
         this.unarchived = held.unarchived();
         this.size = size;
@@ -98,7 +99,11 @@ public final class ReplayedLog {
         List<LogSpan> way = spans(from, end, LogSpan.Order.OLDEST_FIRST).stream()
                 .filter(span -> !unarchived.has(span.first()))
                 .toList();
-        return Breaks.first(archived.ofListed(one -> timelines.wal().unfinishedEnd(one).isEmpty()), timelines, way)
+        return Breaks.first(
+                        archived.ofListed(
+                                one -> timelines.wal().unfinishedEnd(one).isEmpty()),
+                        timelines,
+                        way)
                 .filter(segment -> !timelines.wal().breaks().contains(segment));
     }
 

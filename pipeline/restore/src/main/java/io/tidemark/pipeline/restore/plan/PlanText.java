@@ -2,12 +2,12 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;

@@ -180,7 +180,10 @@ public record Planning(
                     0, Math.min(failures.size(), order.indexOf(one.source().name()) - drafts.size()));
             attempt(
                             () -> new RestorePlanner(
-                                            one.source(), one.systems(), request, keysOf(request).origins(),
+                                            one.source(),
+                                            one.systems(),
+                                            request,
+                                            keysOf(request).origins(),
                                             oldKeys,
                                             system -> marks(listed, system),
                                             files)

@@ -104,7 +104,8 @@ public record RecoveryGoal(
     }
 
     public RecoveryGoal withBranches(List<BranchName> others) {
-        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, backup, system, others, databases, incomplete);
+        return new RecoveryGoal(
+                target, inclusion, timeline, follow, atLeast, backup, system, others, databases, incomplete);
     }
 
     public RecoveryGoal withInclusion(Inclusion other) {

@@ -139,7 +139,8 @@ final class ParallelTimelinesTest {
                 List.of(),
                 List.of(),
                 Set.of(),
-                ChangedFiles.UNKNOWN, null);
+                ChangedFiles.UNKNOWN,
+                null);
         repository.put(
                 ObjectNames.segment(Backups.SYSTEM, Wal.segment(timeline, segment)),
                 wal.bytes(),
@@ -152,7 +153,8 @@ final class ParallelTimelinesTest {
     }
 
     private static ObjectName name(int timeline, int number) {
-        return new TimelineMark(Backups.SYSTEM, Wal.timeline(timeline), TimelineMark.Subject.TIMELINE, number).objectName();
+        return new TimelineMark(Backups.SYSTEM, Wal.timeline(timeline), TimelineMark.Subject.TIMELINE, number)
+                .objectName();
     }
 
     private RestoreRequest latest() {

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.run;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
-import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
+import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.OldCluster;

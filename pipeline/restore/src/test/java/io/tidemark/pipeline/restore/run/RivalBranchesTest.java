@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
@@ -16,7 +17,6 @@ import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -89,7 +89,9 @@ final class RivalBranchesTest {
     private RestoreRequest latest(String... branches) {
         return Requests.withBranches(
                 RestoreRequest.latest(target),
-                List.of(branches).stream().map(name -> BranchName.parse("--branch", name)).toList());
+                List.of(branches).stream()
+                        .map(name -> BranchName.parse("--branch", name))
+                        .toList());
     }
 
     private RestorePlan plan(RestoreRequest request) {
@@ -244,7 +246,7 @@ final class RivalBranchesTest {
     @Test
     void rivalsWhoseNeighboursHaveExpired_stopTheRestore_untilTheStoredBranchIsNamed() {
         wal.first().store(repository, 1, 4, 6);
- wal.second().keepAsRivals(repository, 1, 2, 2);
+        wal.second().keepAsRivals(repository, 1, 2, 2);
         backup("20261127T030000Z-0a1b2d", wal.backupOfFirst());
 
         assertThat(refusal(latest())).hasMessageContaining("may be that of a clone");

@@ -67,7 +67,11 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                 .map(commit -> removed(commit, statement.how(), kind))
                 .toList();
         return new Candidates(
-                statement, listed, found.count(), doubts, new WalEnds(log).spans(null).size() == 1 ? null : path.timeline());
+                statement,
+                listed,
+                found.count(),
+                doubts,
+                new WalEnds(log).spans(null).size() == 1 ? null : path.timeline());
     }
 
     private RefusedForSafety notFound(UndoneStatement statement, RowSearch.Searched searched) {

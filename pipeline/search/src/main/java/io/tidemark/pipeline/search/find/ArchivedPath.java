@@ -40,8 +40,6 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
         own = List.copyOf(own);
     }
 
-
-
     /**
      * Reads the history files, and returns all paths, the one to the newest timeline first. Those to abandoned timelines come last.
      *
@@ -76,8 +74,6 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
         }
         return paths;
     }
-
-
 
     private static Stream<LogSpan> behind(@Nullable WalSegmentName taken, LogSpan span, WalSegmentSize size) {
         if (taken == null) {

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.search.find;
 
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
-import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
+import io.tidemark.pipeline.repository.catalog.view.WalView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +45,8 @@ public record Recoverable(
             WalView reader = new WalView(system);
             TimelinesInUse inUse = reader.inUse();
             RecoveryWindow window = inUse.isUndecided() ? null : reader.window();
-            Optional<LogSearch> search = Optional.ofNullable(system.segmentSize())
-                    .map(size -> LogSearch.ofListed(reader, size));
+            Optional<LogSearch> search =
+                    Optional.ofNullable(system.segmentSize()).map(size -> LogSearch.ofListed(reader, size));
             return new Recoverable(
                     window == null ? null : window.from(),
                     window == null ? null : window.until(),

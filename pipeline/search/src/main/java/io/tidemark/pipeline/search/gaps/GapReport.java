@@ -8,7 +8,6 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
-import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
@@ -43,9 +42,9 @@ public record GapReport(
         @Nullable WalGap blocking) {
 
     /** So many gaps of a path are described. */
- private static final int MOST_GAPS = 20;
+    private static final int MOST_GAPS = 20;
 
- public GapReport {
+    public GapReport {
         gaps = List.copyOf(gaps);
     }
 
@@ -80,7 +79,8 @@ public record GapReport(
                     .orElse(LogSpan.END);
             int count = 0;
             for (WalView.Gap gap : view.gaps(model, TimelinePath.of(path.history()), from)) {
-                boolean mayBlock = blocking == null && gap.span().last().end(size).isAfter(newest);
+                boolean mayBlock =
+                        blocking == null && gap.span().last().end(size).isAfter(newest);
                 if (isBeforeAll(gap, from, size) || !seen.add(gap.span().first())) {
                     continue;
                 }

@@ -52,7 +52,8 @@ public record LostPeriod(
                 WalGap.Lost gap = TimelinePath.of(path.history())
                                 .segmentAt(span.first().start(size), size)
                                 .equals(span.first())
-                        ? WalGap.of(new WalView.Gap(span, GapCause.DAMAGED), path, log, damage.sound(backups)).lost()
+                        ? WalGap.of(new WalView.Gap(span, GapCause.DAMAGED), path, log, damage.sound(backups))
+                                .lost()
                         : null;
                 if (gap != null) {
                     lost.add(new LostPeriod(path.timeline(), gap.from(), gap.to()));

@@ -33,7 +33,7 @@ public record WalGap(
         WalSegmentName last,
         long segments,
         Why why,
- GapCause cause,
+        GapCause cause,
         @Nullable Instant lastCommit,
         @SerializedName("backupBefore") @Nullable BackupLabel before,
         @SerializedName("backupAfter") @Nullable BackupLabel after,
@@ -61,7 +61,8 @@ public record WalGap(
         LogSpan gap = found.span();
         Lsn start = gap.first().start(path.size());
         Lsn end = found.cause() == GapCause.BREAK ? start : gap.last().end(path.size());
-        Instant lastCommit = new WalTimes(log).lastCommit(path.between(Lsn.INVALID, start)).orElse(null);
+        Instant lastCommit =
+                new WalTimes(log).lastCommit(path.between(Lsn.INVALID, start)).orElse(null);
         List<Header> backups = sound.stream()
                 .filter(path::contains)
                 .sorted(Comparator.comparing(Header::label))
@@ -86,7 +87,7 @@ public record WalGap(
                 gap.last(),
                 gap.count(path.size()),
                 found.cause() == GapCause.EXPIRED ? Why.EXPIRED : Why.LOST,
- found.cause(),
+                found.cause(),
                 lastCommit,
                 before == null ? null : before.label(),
                 after == null ? null : after.label(),

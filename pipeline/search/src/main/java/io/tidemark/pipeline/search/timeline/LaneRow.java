@@ -136,8 +136,8 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
             case MISSING, EXPIRED -> "WAL is missing";
             case DAMAGED -> "WAL is damaged";
             case MINIMAL -> "wal_level was minimal";
- case BREAK -> "WAL begins anew";
- case UNREADABLE -> "WAL cannot be read";
+            case BREAK -> "WAL begins anew";
+            case UNREADABLE -> "WAL cannot be read";
         };
         return new LaneRow(
                 gap.from(),

@@ -171,8 +171,6 @@ public record RecoveryMap(
         }
     }
 
-    
-
     /**
      * WAL that cannot be replayed, although later WAL exists.
      *

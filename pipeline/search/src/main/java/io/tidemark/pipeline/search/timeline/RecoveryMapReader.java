@@ -77,7 +77,10 @@ public final class RecoveryMapReader {
             WalSegmentSize size = system.segmentSize();
             WalView reader = new WalView(system);
             List<Lane> own = KeyRotations.into(
-                    size == null ? withoutWal(system, doubts) : new SystemReader(reader, size, searched, doubts).lanes(), keys);
+                    size == null
+                            ? withoutWal(system, doubts)
+                            : new SystemReader(reader, size, searched, doubts).lanes(),
+                    keys);
             lanes.addAll(Drops.into(own, repository, system, searched, doubts));
             abandoned.put(system.system(), Set.copyOf(system.marks().abandoned()));
             try {
@@ -135,7 +138,8 @@ public final class RecoveryMapReader {
             Header header = backup.header();
             if (header != null
                     && header.timeline().equals(timeline)
-                    && !system.damage().affects(backup.label()) && !isDisputed.test(header)) {
+                    && !system.damage().affects(backup.label())
+                    && !isDisputed.test(header)) {
                 all.add(new RecoveryMap.Backup(
                         backup.label(),
                         header.backup(),

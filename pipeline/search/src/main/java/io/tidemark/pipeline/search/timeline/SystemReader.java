@@ -113,7 +113,7 @@ final class SystemReader {
         wal.timelines()
                 .forEach(timeline -> history(timeline).ancestors().forEach(ancestor -> shown.add(ancestor.timeline())));
         backups.forEach(backup -> shown.add(backup.timeline()));
-        
+
         for (TimelineId timeline : shown) {
             parent(timeline)
                     .flatMap(left -> begin(timeline).flatMap(new ForkReader(log, timelines, timeline, left)::fork))
@@ -161,9 +161,12 @@ final class SystemReader {
         for (int i = runs.size() - 1; i >= 0 && left > 0; i--) {
             LogSpan run = runs.get(i);
             long count = Math.min(left, run.count(size));
-            asked.add(0, new LogSpan(
-                    WalSegmentName.of(run.timeline(), run.last().end(size).plus(-count * size.bytes()), size),
-                    run.last()));
+            asked.add(
+                    0,
+                    new LogSpan(
+                            WalSegmentName.of(
+                                    run.timeline(), run.last().end(size).plus(-count * size.bytes()), size),
+                            run.last()));
             left -= count;
         }
         if (left <= 0) {
@@ -177,12 +180,8 @@ final class SystemReader {
                 .filter(segment -> segment.facts().isCut(LogFacts.Part.RESTORE_POINTS))
                 .forEach(segment -> doubts.add(
                         new Doubt("segment " + segment.segment() + " has more restore points than are shown", "")));
- return points;
- }
-
-
-
-
+        return points;
+    }
 
     private Mono<RunTimes> readTimes(LogSpan run) {
         return Mono.zip(
@@ -208,7 +207,8 @@ final class SystemReader {
     private Mono<Instant> archived(WalSegmentName segment) {
         return log.of(segment)
                 .map(SegmentLog::archived)
-                .onErrorComplete(why -> why instanceof ObjectMissing || why instanceof KeysFailed || Unreadable.isRefused(why));
+                .onErrorComplete(
+                        why -> why instanceof ObjectMissing || why instanceof KeysFailed || Unreadable.isRefused(why));
     }
 
     private RunTimes time(LogSpan run) {
@@ -240,7 +240,7 @@ final class SystemReader {
                         .orElse(null),
                 spans(timeline, runs),
                 gaps(timeline, runs),
- RecoveryMapReader.backups(system, timeline, view.branches(timelines)::disputes),
+                RecoveryMapReader.backups(system, timeline, view.branches(timelines)::disputes),
                 List.copyOf(points.values()),
                 List.of());
     }
@@ -296,12 +296,15 @@ final class SystemReader {
             return List.of();
         }
         Deque<WalView.Gap> lost = new ArrayDeque<>(view.gaps(
-                view.model(size), TimelinePath.of(TimelineHistory.none(timeline)), runs.get(0).first().start(size)));
+                view.model(size),
+                TimelinePath.of(TimelineHistory.none(timeline)),
+                runs.get(0).first().start(size)));
         lost.removeIf(gap -> gap.cause() == GapCause.EXPIRED);
         List<RecoveryMap.Gap> gaps = new ArrayList<>();
         for (int i = 1; i < runs.size(); i++) {
             List<WalView.Gap> between = new ArrayList<>();
-            while (!lost.isEmpty() && lost.peek().span().first().compareTo(runs.get(i).first()) <= 0) {
+            while (!lost.isEmpty()
+                    && lost.peek().span().first().compareTo(runs.get(i).first()) <= 0) {
                 between.add(lost.pop());
             }
             Instant from = time(runs.get(i - 1)).until();
@@ -312,7 +315,9 @@ final class SystemReader {
                         until.isBefore(from) ? from : until,
                         between.get(0).span().first(),
                         between.get(between.size() - 1).span().last(),
-                        between.stream().mapToLong(gap -> gap.span().count(size)).sum(),
+                        between.stream()
+                                .mapToLong(gap -> gap.span().count(size))
+                                .sum(),
                         between.get(0).cause()));
             }
         }

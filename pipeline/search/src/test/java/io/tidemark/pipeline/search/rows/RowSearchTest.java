@@ -277,7 +277,8 @@ final class RowSearchTest {
                 facts.transactions(),
                 facts.damage(),
                 facts.cut(),
-                changed, null);
+                changed,
+                null);
     }
 
     private List<String> found(String table) {

@@ -55,7 +55,7 @@ final class RecoveryMapReaderTest {
     /** Writes the part of segment 6 that both timelines share. */
     private static MadeWal shared(int nextTimeline) {
         MadeWal wal = afterTheGap().continued();
- wal.record(0, 0x20, new byte[500]); // so that a backup can end before the fork
+        wal.record(0, 0x20, new byte[500]); // so that a backup can end before the fork
         wal.commit(22, at("14:00:00"));
         wal.restorePoint("last words", at("14:01:00"));
         wal.timeline(nextTimeline);

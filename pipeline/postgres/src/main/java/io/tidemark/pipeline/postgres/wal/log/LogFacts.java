@@ -48,7 +48,7 @@ public record LogFacts(
         List<Lsn> damage,
         Set<Part> cut,
         ChangedFiles changed,
- @Nullable Seam seam) {
+        @Nullable Seam seam) {
 
     /** The names of the restore points with which {@code check} tests archiving begin with this. */
     public static final String POINT_OF_CHECK = "tidemark-check-";
@@ -74,7 +74,8 @@ public record LogFacts(
             List.of(),
             List.of(),
             Set.of(),
-            ChangedFiles.NONE, null);
+            ChangedFiles.NONE,
+            null);
 
     /** How many of the largest transactions are kept. */
     public static final int MOST_TRANSACTIONS = 8;
@@ -267,8 +268,9 @@ public record LogFacts(
                 transactions,
                 damage,
                 otherCut,
-                changed, seam);
- }
+                changed,
+                seam);
+    }
 
     /**
      * Joins these facts with those of the following WAL.

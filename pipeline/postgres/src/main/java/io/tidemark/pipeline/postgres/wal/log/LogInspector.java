@@ -197,7 +197,8 @@ public final class LogInspector implements SelectiveReading {
                 transactions.largest(),
                 damage,
                 cut,
-                changed.result(), seam);
+                changed.result(),
+                seam);
     }
 
     private void log(Lsn lsn, XlogData data) {

@@ -41,7 +41,9 @@ public final class Breaks {
         Breaks breaks = new Breaks();
         for (LogSpan span : way) {
             awaitEach(
-                    log.ofInspected().forwards(List.of(span), facts -> breaks.mayHide(span.timeline(), facts, log.segmentSize())),
+                    log.ofInspected()
+                            .forwards(
+                                    List.of(span), facts -> breaks.mayHide(span.timeline(), facts, log.segmentSize())),
                     segment -> breaks.read(log, segment));
         }
         return breaks.settle(log, timelines, way).stream().findFirst();
@@ -72,7 +74,9 @@ public final class Breaks {
         if (segment.facts().seam() == null && beginsWithCheckpoint(segment.facts(), log.segmentSize())) {
             AtomicBoolean isAnew = new AtomicBoolean();
             awaitDone(log.recordsIfReadable(
-                    segment.segment(), record -> isAnew.compareAndSet(false, !record.previous().isValid()), file -> false));
+                    segment.segment(),
+                    record -> isAnew.compareAndSet(false, !record.previous().isValid()),
+                    file -> false));
             if (isAnew.get()) {
                 found.add(segment.segment());
             }
@@ -93,7 +97,8 @@ public final class Breaks {
             Seam earlier = byLast.get(before);
             if (earlier == null && isOfParent && isReplayed.test(before)) {
                 // The parent has gone on, so its segment lies in the middle of a directory.
-                earlier = awaitOptional(log.ofInspected().forwards(List.of(new LogSpan(before, before)), LogQuestion.ANYTHING)
+                earlier = awaitOptional(log.ofInspected()
+                                .forwards(List.of(new LogSpan(before, before)), LogQuestion.ANYTHING)
                                 .mapNotNull(one -> one.facts().seam())
                                 .next())
                         .orElse(null);

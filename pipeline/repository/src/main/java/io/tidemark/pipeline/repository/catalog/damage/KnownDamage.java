@@ -84,8 +84,6 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
         return blocked.stream().anyMatch(span -> span.contains(segment));
     }
 
-
-
     /**
      * Returns the same damage, with backups that lack a part of their cluster.
      *

@@ -89,7 +89,11 @@ public final class ReplayStops {
      * @param mayAsk whether a segment that the index does not know may be asked now
      */
     public void search(
-            ArchivedLog log, Timelines timelines, List<LogSpan> way, SegmentRuns stored, Predicate<WalSegmentName> mayAsk) {
+            ArchivedLog log,
+            Timelines timelines,
+            List<LogSpan> way,
+            SegmentRuns stored,
+            Predicate<WalSegmentName> mayAsk) {
         WalSegmentSize size = log.segmentSize();
         forgetChanged(log, stored);
         List<LogSpan> unknown = way.stream()
@@ -106,12 +110,18 @@ public final class ReplayStops {
             }
             return may;
         };
-        find(log.ofListed(one -> stored.contains(one) && !searched.contains(one)).asking(asking).ofInspected(), unknown, facts -> false);
+        find(
+                log.ofListed(one -> stored.contains(one) && !searched.contains(one))
+                        .asking(asking)
+                        .ofInspected(),
+                unknown,
+                facts -> false);
         unknown.forEach(run -> searched.take(stored, run));
         left.names(size).forEach(searched::remove);
         skipped = left.names(size).count();
         wasLimited |= skipped > 0;
-        found.entrySet().removeIf(one -> one.getValue().cause() == GapCause.DAMAGED && !isStillDamaged(log, one.getKey()));
+        found.entrySet()
+                .removeIf(one -> one.getValue().cause() == GapCause.DAMAGED && !isStillDamaged(log, one.getKey()));
         broken = breaks.settle(log, timelines, way);
     }
 
@@ -130,7 +140,9 @@ public final class ReplayStops {
     private List<SegmentLog> find(ArchivedLog log, List<LogSpan> way, LogQuestion also) {
         List<SegmentLog> answers = new ArrayList<>();
         Map<TimelineId, List<LogSpan>> timelines = new TreeMap<>(Comparator.reverseOrder());
-        way.forEach(span -> timelines.computeIfAbsent(span.timeline(), any -> new ArrayList<>()).add(span));
+        way.forEach(span -> timelines
+                .computeIfAbsent(span.timeline(), any -> new ArrayList<>())
+                .add(span));
         timelines.forEach((timeline, spans) -> awaitEach(
                 log.backwards(
                         spans,
@@ -153,7 +165,9 @@ public final class ReplayStops {
         if (MinimalWal.mayBeginIn(segment.facts()) && levelRead.add(segment.segment())) {
             AtomicBoolean begins = new AtomicBoolean();
             awaitDone(log.recordsIfReadable(
-                    segment.segment(), record -> begins.compareAndSet(false, MinimalWal.beginsWith(record)), file -> false));
+                    segment.segment(),
+                    record -> begins.compareAndSet(false, MinimalWal.beginsWith(record)),
+                    file -> false));
             if (begins.get()) {
                 found.put(segment.segment(), new Stop(GapCause.MINIMAL, ""));
             } else if (log.unreadable().containsKey(segment.segment())) {

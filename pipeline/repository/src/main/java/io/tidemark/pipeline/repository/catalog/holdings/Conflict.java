@@ -43,6 +43,9 @@ public record Conflict(@Nullable BranchName stored, BranchName refused, boolean 
         }
         return "decide which server is production, and stop the other one. If it is the refused one: "
                 + ShownCommand.of("timeline", "--keep-branch", refused)
-                + (stored == null ? "" : ". If it is the one that was stored first: " + ShownCommand.of("timeline", "--keep-branch", stored));
+                + (stored == null
+                        ? ""
+                        : ". If it is the one that was stored first: "
+                                + ShownCommand.of("timeline", "--keep-branch", stored));
     }
 }

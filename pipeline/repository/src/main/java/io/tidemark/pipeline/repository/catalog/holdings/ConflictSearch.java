@@ -38,7 +38,8 @@ record ConflictSearch(Inventory system, TimelineMarks marks) {
                 .toList();
         Map<String, Integer> uncovered = new HashMap<>();
         rivals.forEach(rival -> uncovered.merge(rival.file(), 1, Integer::sum));
-        Optional.ofNullable(kept).ifPresent(one -> one.covered().forEach(file -> uncovered.merge(file, -1, Integer::sum)));
+        Optional.ofNullable(kept)
+                .ifPresent(one -> one.covered().forEach(file -> uncovered.merge(file, -1, Integer::sum)));
         Optional<Conflict> open = rivals.stream()
                 .filter(rival -> uncovered.getOrDefault(rival.file(), 0) > 0)
                 .map(this::with)
@@ -73,11 +74,18 @@ record ConflictSearch(Inventory system, TimelineMarks marks) {
         BranchName stored = stored(rival.file());
         return refused.equals(stored)
                 ? null
-                : new Conflict(stored, refused, /* isDecided= */ false, facts.filter(ConflictSearch::beginsAnew).isPresent());
+                : new Conflict(
+                        stored,
+                        refused,
+                        /* isDecided= */ false,
+                        facts.filter(ConflictSearch::beginsAnew).isPresent());
     }
 
     private static boolean beginsAnew(Facts facts) {
-        return LogFactsField.of(facts).map(LogFacts::seam).filter(Seam::beginsAnew).isPresent();
+        return LogFactsField.of(facts)
+                .map(LogFacts::seam)
+                .filter(Seam::beginsAnew)
+                .isPresent();
     }
 
     /** Two repositories may have stored different branches first. If the stored file has expired, only the conflicting ones tell. */
@@ -98,19 +106,26 @@ record ConflictSearch(Inventory system, TimelineMarks marks) {
     /** Names the stored branch by this file, or by its next segment that is still there. */
     private @Nullable BranchName stored(String file) {
         String first = WalSegmentName.isName(file)
-                ? system.normalSegments().from(WalSegmentName.parse(file)).map(span -> span.first().toString()).orElse(file)
+                ? system.normalSegments()
+                        .from(WalSegmentName.parse(file))
+                        .map(span -> span.first().toString())
+                        .orElse(file)
                 : file;
-        return facts(normal(first)).map(facts -> BranchName.of(first, facts.sha256())).orElse(null);
+        return facts(normal(first))
+                .map(facts -> BranchName.of(first, facts.sha256()))
+                .orElse(null);
     }
 
     /** Returns the full name of a content that this repository has; empty if it has none of that name. */
     Optional<BranchName> resolve(BranchName typed) {
         return Stream.concat(
                         Stream.of(normal(typed.file())),
-                        system.rivalFiles().stream().filter(rival -> rival.file().equals(typed.file())))
+                        system.rivalFiles().stream()
+                                .filter(rival -> rival.file().equals(typed.file())))
                 .flatMap(name -> facts(name)
                         .filter(facts -> typed.fits(facts.sha256())
-                                || name instanceof CatalogName.Rival rival && rival.digest().equals(typed.digest()))
+                                || name instanceof CatalogName.Rival rival
+                                        && rival.digest().equals(typed.digest()))
                         .stream())
                 .map(facts -> BranchName.of(typed.file(), facts.sha256()))
                 .findFirst();

@@ -137,7 +137,7 @@ public final class Inventory {
         } else if (name.original() instanceof CatalogName.Rival) {
             wal.rivals().add(object.name());
         } else if (name.original() instanceof CatalogName.AsFound found
-                        && !normalSegments().contains(found.segment())) {
+                && !normalSegments().contains(found.segment())) {
             others.accept(system, name);
         }
     }

@@ -22,7 +22,9 @@ public record KeptBranch(int number, BranchName branch, List<String> covered) {
         JsonFields fields = JsonFields.parse("file", ByteBuffer.wrap(line));
         fields.whole("format", 1, 1);
         return new KeptBranch(
-                number, new BranchName(fields.text("file"), fields.text("sha256")), fields.texts("covered", file -> file));
+                number,
+                new BranchName(fields.text("file"), fields.text("sha256")),
+                fields.texts("covered", file -> file));
     }
 
     /** Returns the content of its object. */

@@ -11,7 +11,6 @@ import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.repository.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -44,9 +43,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
         List<Inventory> systems = Inventory.all(repository);
         for (Inventory inventory : systems) {
             // These share no part of the inventory that is still to be read.
-            awaitDone(together(
-                    sequential(() -> readHeads.apply(inventory)),
-                    sequential(inventory::timelines)));
+            awaitDone(together(sequential(() -> readHeads.apply(inventory)), sequential(inventory::timelines)));
             inventory.backups();
             inventory.rivalWal();
         }

@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
 /** What the names below {@code rival/} say about one system.  It needs the names in their order. */
 final class StoredRivals {
     private final SegmentRuns segments = new SegmentRuns();
-    
+
     /** The segments and history files. No recovery depends on other conflicting files. */
     private final List<CatalogName.Rival> all = new ArrayList<>();
 
@@ -74,7 +74,7 @@ final class StoredRivals {
                                     ObjectNames.segment(system, span.last())))
                             .orElse(new RivalWal.Side(null, null, 0, null, null, null))));
         });
- return sides;
+        return sides;
     }
 
     private static RivalWal.Side side(

@@ -47,7 +47,7 @@ public record TimelineMarks(Map<TimelineId, Mark> last, Map<TimelineId, KeptBran
 
     public TimelineMarks {
         last = Map.copyOf(last);
-branches = Map.copyOf(branches);
+        branches = Map.copyOf(branches);
     }
 
     /** Reads the marks. Fails with the store's errors. */
@@ -58,7 +58,11 @@ branches = Map.copyOf(branches);
                 // Names are listed in order, so the highest number stays.
                 .collectMap(name -> Map.entry(name.timeline(), name.subject()))
                 .flatMapIterable(Map::values)
-                .transform(inTurn(name -> name.subject() == TimelineMark.Subject.BRANCH ? readBranch(objects, name) : read(objects, name), 1))
+                .transform(inTurn(
+                        name -> name.subject() == TimelineMark.Subject.BRANCH
+                                ? readBranch(objects, name)
+                                : read(objects, name),
+                        1))
                 .reduce(NONE, TimelineMarks::and);
     }
 
@@ -82,7 +86,8 @@ branches = Map.copyOf(branches);
         Map<TimelineId, Mark> all = new HashMap<>(last);
         other.last.forEach((timeline, mark) -> all.merge(timeline, mark, Mark::later));
         Map<TimelineId, KeptBranch> kept = new HashMap<>(branches);
-        other.branches.forEach((timeline, one) -> kept.merge(timeline, one, BinaryOperator.maxBy(Comparator.comparing(KeptBranch::number))));
+        other.branches.forEach((timeline, one) ->
+                kept.merge(timeline, one, BinaryOperator.maxBy(Comparator.comparing(KeptBranch::number))));
         return new TimelineMarks(all, kept);
     }
 

@@ -39,7 +39,7 @@ final class WalHoldings {
     /** Starts without any WAL. The caller adds the names of its own listing to {@link #listed}, and then calls {@link #countStreamed}. */
     void beginListing() {
         replace(new StoredWal());
- rivals.value = new StoredRivals();
+        rivals.value = new StoredRivals();
     }
 
     void countStreamed() {
@@ -77,8 +77,8 @@ final class WalHoldings {
     }
 
     StoredRivals rivals() {
- return rivals.get();
- }
+        return rivals.get();
+    }
 
     List<RivalWal> rivalWal() {
         return rivalWal.get();

@@ -73,8 +73,7 @@ final class NameParser {
             case "verified 3" -> Optional.of(new ProofName.Verified(system, Integer.parseInt(last)));
             case "tombstone 3" -> tombstone(system, last);
             case "hold 3" -> Optional.of(hold(system, last));
-            case "abandoned 4" ->
-                Optional.of(TimelineMark.parse(system, TimelineId.parse(parts[2]), last));
+            case "abandoned 4" -> Optional.of(TimelineMark.parse(system, TimelineId.parse(parts[2]), last));
             case "expired 3" ->
                 Forms.EIGHT_DIGITS.matcher(last).matches()
                         ? Optional.of(new CatalogName.ExpiredWal(system, Integer.parseInt(last)))

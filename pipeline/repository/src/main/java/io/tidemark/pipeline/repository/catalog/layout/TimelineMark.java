@@ -22,7 +22,8 @@ public record TimelineMark(SystemIdentifier system, TimelineId timeline, Subject
 
     static TimelineMark parse(SystemIdentifier system, TimelineId timeline, String file) {
         return file.startsWith(OF_BRANCH)
-                ? new TimelineMark(system, timeline, Subject.BRANCH, Integer.parseInt(file.substring(OF_BRANCH.length())))
+                ? new TimelineMark(
+                        system, timeline, Subject.BRANCH, Integer.parseInt(file.substring(OF_BRANCH.length())))
                 : new TimelineMark(system, timeline, Subject.TIMELINE, Integer.parseInt(file));
     }
 

@@ -143,12 +143,6 @@ public final class ArchivedLog {
                 .next();
     }
 
-
-
-
-
-
-
     /** Lists the ends of the timelines; see {@link ListedWal#ends}. Blocks. */
     public ListedWal listEnds(@Nullable WalSegmentName near) {
         return ListedWal.ends(this, near);

@@ -150,8 +150,8 @@ final class FactsJson {
                             .toList(),
                     cut(json),
                     json.get("changed") instanceof JsonObject changed ? changed(changed) : ChangedFiles.UNKNOWN,
- json.get("seam") instanceof JsonObject seam ? SeamJson.read(seam) : null);
- return json.has(ANY_LENGTH) ? facts : LongEnds.ofEarlierRelease(facts);
+                    json.get("seam") instanceof JsonObject seam ? SeamJson.read(seam) : null);
+            return json.has(ANY_LENGTH) ? facts : LongEnds.ofEarlierRelease(facts);
         } catch (IllegalArgumentException refused) {
             throw refused;
         } catch (RuntimeException refused) {

@@ -52,9 +52,12 @@ public record ListedWal(SegmentRuns segments, SegmentRuns mayBePartial, Streamed
     }
 
     /** Lists all WAL of a segment's timeline from that segment on. Earlier segments of its directory come too. Blocks. */
-    public static ListedWal from(ObjectStore store, SystemIdentifier system, WalSegmentName first, WalSegmentSize size) {
-        ListedWal listed = new ListedWal(streamed(new PieceNames(store, system).pieces(first.timeline(), first.start(size))));
-        listed.addAll(store.list(ObjectNames.walPrefix(system, first.timeline()), ObjectNames.runPrefix(system, first)));
+    public static ListedWal from(
+            ObjectStore store, SystemIdentifier system, WalSegmentName first, WalSegmentSize size) {
+        ListedWal listed =
+                new ListedWal(streamed(new PieceNames(store, system).pieces(first.timeline(), first.start(size))));
+        listed.addAll(
+                store.list(ObjectNames.walPrefix(system, first.timeline()), ObjectNames.runPrefix(system, first)));
         return listed.fitting(size);
     }
 
@@ -71,10 +74,13 @@ public record ListedWal(SegmentRuns segments, SegmentRuns mayBePartial, Streamed
             String prefix = ObjectNames.walPrefix(log.system(), timeline);
             String after = near != null
                     ? ObjectNames.runPrefix(log.system(), near.withTimeline(timeline))
-                    : LogIndex.lastRun(await(log.index().of(timeline))).map(prefix::concat).orElse("");
+                    : LogIndex.lastRun(await(log.index().of(timeline)))
+                            .map(prefix::concat)
+                            .orElse("");
             listed.addAll(store.list(prefix, after));
             // Nothing is found if the last segments in the index have expired.
-            boolean hasEnd = listed.fitting(log.segmentSize()).segments.extent(timeline).isPresent();
+            boolean hasEnd =
+                    listed.fitting(log.segmentSize()).segments.extent(timeline).isPresent();
             if (!after.isEmpty()) {
                 listed.addAll(store.list(prefix).takeUntil(object -> hasEnd && isSegment(object, log.segmentSize())));
             }
@@ -94,27 +100,40 @@ public record ListedWal(SegmentRuns segments, SegmentRuns mayBePartial, Streamed
      * @param known the pieces of an earlier listing. The store may refuse to delete pieces, so not all are listed again
      */
     public static ListedWal tail(
-            ObjectStore store, SystemIdentifier system, List<WalSegmentName> lasts, StreamedWal known, WalSegmentSize size) {
+            ObjectStore store,
+            SystemIdentifier system,
+            List<WalSegmentName> lasts,
+            StreamedWal known,
+            WalSegmentSize size) {
         PieceNames names = new PieceNames(store, system);
         List<StreamPiece> first = awaitList(names.pieces().take(PieceNames.FEW_PIECES));
         ListedWal listed = new ListedWal(streamed(Flux.fromIterable(first)));
-        List<WalSegmentName> ends = lasts.stream().map(last -> listed.follow(store, system, last, size)).toList();
+        List<WalSegmentName> ends = lasts.stream()
+                .map(last -> listed.follow(store, system, last, size))
+                .toList();
         return first.size() < PieceNames.FEW_PIECES
                 ? listed
                 : new ListedWal(
                         listed.segments,
                         listed.mayBePartial,
                         known.before(ends, size)
-                                .and(streamed(Flux.fromIterable(ends).transform(inTurn(end -> names.piecesFrom(end, size), 1)))),
+                                .and(streamed(Flux.fromIterable(ends)
+                                        .transform(inTurn(end -> names.piecesFrom(end, size), 1)))),
                         listed.versions);
     }
 
     /** Lists one directory after the other, and returns the segment after the last archived one. */
-    private WalSegmentName follow(ObjectStore store, SystemIdentifier system, WalSegmentName known, WalSegmentSize size) {
+    private WalSegmentName follow(
+            ObjectStore store, SystemIdentifier system, WalSegmentName known, WalSegmentSize size) {
         boolean isUnknown = !known.start(size).isValid();
         for (WalSegmentName in = known; ; in = new WalSegmentName(in.timeline(), in.log() + 1, 0)) {
-            addAll(store.list(isUnknown ? ObjectNames.walPrefix(system, in.timeline()) : ObjectNames.runPrefix(system, in)));
-            WalSegmentName last = fitting(size).segments.extent(in.timeline()).map(LogSpan::last).orElse(null);
+            addAll(store.list(
+                    isUnknown ? ObjectNames.walPrefix(system, in.timeline()) : ObjectNames.runPrefix(system, in)));
+            WalSegmentName last = fitting(size)
+                    .segments
+                    .extent(in.timeline())
+                    .map(LogSpan::last)
+                    .orElse(null);
             if (last == null) {
                 return known;
             }

@@ -87,6 +87,7 @@ final class LongEnds {
                 List.of(),
                 List.of(),
                 Set.of(Part.ENDS, Part.REMOVALS),
-                ChangedFiles.NONE, null);
+                ChangedFiles.NONE,
+                null);
     }
 }

@@ -59,9 +59,8 @@ public record Outlook(
                         ? Production.of(lives.read(), local)
                         : lives.production(local);
         Rehearsals rehearsals = Rehearsals.ifAllowed(objects, now, production::isSubjectOf);
-        Optional<WalView> reader = production
-                .among(systems)
-                .map(system -> new WalView(system, stops.apply(system.system())));
+        Optional<WalView> reader =
+                production.among(systems).map(system -> new WalView(system, stops.apply(system.system())));
         try {
             return new Outlook(
                     production,
@@ -108,7 +107,8 @@ public record Outlook(
             return production.warning().orElse(null);
         }
         if (timelines.isUndecided()) {
-            return ParallelTimelines.summary(timelines.newest().orElseThrow(), timelines.parallel()) + "; run `tidemark check`";
+            return ParallelTimelines.summary(timelines.newest().orElseThrow(), timelines.parallel())
+                    + "; run `tidemark check`";
         }
         return conflict == null || conflict.isDecided()
                 ? null

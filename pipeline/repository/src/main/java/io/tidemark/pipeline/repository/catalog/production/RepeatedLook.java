@@ -155,8 +155,7 @@ public final class RepeatedLook {
                     newest.accumulateAndGet(object.modified(), BinaryOperator.maxBy(Instant::compareTo));
                     if (object.modified().isAfter(newestObject)) {
                         Optional.ofNullable(ObjectNames.archivedSegment(object.name()))
-                                .ifPresent(segment ->
-                                        stops.values().forEach(search -> search.searchAgain(segment)));
+                                .ifPresent(segment -> stops.values().forEach(search -> search.searchAgain(segment)));
                     }
                     digest.addAndGet(object.hashCode());
                     if (isRecord(object)) {
@@ -227,7 +226,7 @@ public final class RepeatedLook {
                 prefixes.addAll(List.of(
                         ObjectNames.history(system, TimelineId.of(newest + 1)).value(),
                         system + "/damage/",
-ObjectNames.rivalPrefix(system),
+                        ObjectNames.rivalPrefix(system),
                         ObjectNames.abandonedPrefix(system),
                         ObjectNames.expiredWalPrefix(system),
                         ObjectNames.tombstonePrefix(system)));

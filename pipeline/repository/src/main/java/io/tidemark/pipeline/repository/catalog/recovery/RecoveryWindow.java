@@ -43,7 +43,7 @@ public record RecoveryWindow(
         @Nullable WalReach replay,
         long unexamined,
         SortedMap<WalSegmentName, ReplayStops.Stop> stops,
- @Nullable Conflict conflict) {
+        @Nullable Conflict conflict) {
     public RecoveryWindow {
         missing = List.copyOf(missing);
     }
@@ -77,7 +77,8 @@ public record RecoveryWindow(
                 damagedObjects,
                 replay,
                 unexamined,
-                stops, conflict);
+                stops,
+                conflict);
     }
 
     /** Returns the beginning of a period for a text with whole seconds. It is rounded up, so that a restore accepts it. */

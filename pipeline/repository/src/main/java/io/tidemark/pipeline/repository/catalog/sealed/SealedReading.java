@@ -149,10 +149,7 @@ public final class SealedReading {
         UnaryOperator<Flux<ByteBuf>> check = digests
                 ? file -> checkDigest(file, name, expand, accept)
                 : file -> checkSize(file, name, expand, accept);
-        return get(name)
-                .transform(decrypt::apply)
-                .transform(expand::apply)
-                .transform(check);
+        return get(name).transform(decrypt::apply).transform(expand::apply).transform(check);
     }
 
     private Flux<ByteBuf> checkDigest(Flux<ByteBuf> file, ObjectName name, Expand expand, Consumer<Facts> accept) {

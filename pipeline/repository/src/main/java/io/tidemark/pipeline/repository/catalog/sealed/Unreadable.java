@@ -48,7 +48,6 @@ public final class Unreadable {
                 || error instanceof CryptoException;
     }
 
-
     /** A record of a decision must not be passed over, because it may be sound and say the opposite. WAL and backups may. */
     static AccessRefused refusal(ObjectName name, AccessRefused why) {
         return Stream.of("/wal/", "/stream/", "/rival/", "/pack/", "/manifest").anyMatch(name.value()::contains)

@@ -59,7 +59,7 @@ public final class StoredSegments {
 
     public StoredSegments(SealedObjects objects, SystemIdentifier system) {
         this(objects, system, null, null, Shortcut.NONE);
- }
+    }
 
     private StoredSegments(
             SealedObjects objects,

@@ -45,8 +45,6 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
     private static final int MOST_AT_ONCE = 32;
     private static final int ZEROS_AT_ONCE = 64 << 10;
 
-    
-
     /**
      * What the pieces hold of one segment.
      *
@@ -94,16 +92,6 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
         return ObjectNames.parse(name).map(StreamedSegments::pieceOf).orElse(null);
     }
 
-
-
-
-
-
-
-
-
-
-
     public PieceNames names() {
         return new PieceNames(objects.store(), system);
     }
@@ -131,7 +119,8 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
 
     /** Emits the size of a segment, as the first piece says that can be read. Empty if there is none. */
     public Mono<WalSegmentSize> segmentSize() {
-        return names().pieces().transform(inTurn(
+        return names().pieces()
+                .transform(inTurn(
                         piece -> objects.facts(piece.objectName())
                                 .map(facts ->
                                         facts.segmentSize(piece.objectName().value()))
@@ -174,7 +163,8 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
         // piece.
         return StoredHistory.orNone(objects, system, segment.timeline())
                 .onErrorResume(
-                        Unreadable::isAboutOneObject, failure -> names().pieces().next().flatMap(any -> Mono.error(failure)))
+                        Unreadable::isAboutOneObject,
+                        failure -> names().pieces().next().flatMap(any -> Mono.error(failure)))
                 .flatMap(
                         history -> Mono.justOrEmpty(history.ancestors().stream().reduce((older, newer) -> newer)))
                 .filter(parent -> parent.end().isAfter(segment.start(size))

@@ -65,7 +65,7 @@ public final class SegmentRuns {
         copy.byFirst.putAll(byFirst);
         copy.unfinished.putAll(unfinished);
         copy.broken.addAll(broken);
- copy.breaks.addAll(breaks);
+        copy.breaks.addAll(breaks);
         return copy;
     }
 

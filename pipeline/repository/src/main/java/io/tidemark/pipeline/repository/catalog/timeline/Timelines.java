@@ -143,7 +143,8 @@ public final class Timelines {
         List<LogSpan> runs = new ArrayList<>();
         for (LogSpan span : wal.spans(timeline, size)) {
             WalSegmentName first = span.first();
-            for (WalSegmentName next : wal.breaks().subSet(first, /* fromInclusive= */ false, span.last(), /* toInclusive= */ true)) {
+            for (WalSegmentName next :
+                    wal.breaks().subSet(first, /* fromInclusive= */ false, span.last(), /* toInclusive= */ true)) {
                 runs.add(new LogSpan(first, next.previous(size)));
                 first = next;
             }

@@ -75,7 +75,8 @@ public record WalReach(
     /** Returns all gaps of a path after a position, each with one span for each of its timelines. A break is the segment after it. */
     public static List<LogSpan> allGaps(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
         List<LogSpan> spans = new ArrayList<>();
-        for (Gap gap : unbroken(path, path.segmentAt(from, size), size, wal).gapsAfter(path, size, wal, Integer.MAX_VALUE)) {
+        for (Gap gap :
+                unbroken(path, path.segmentAt(from, size), size, wal).gapsAfter(path, size, wal, Integer.MAX_VALUE)) {
             for (Lsn at = gap.first.start(size); at.isBefore(gap.last.end(size)); ) {
                 WalSegmentName first = path.segmentAt(at, size);
                 WalSegmentName last = lastRead(path, gap.last.withTimeline(first.timeline()), size);
@@ -126,7 +127,8 @@ public record WalReach(
                 at = path.segmentAt(through.end(size), size)) {
             SegmentRuns.Run run = wal.runOf(at).orElseThrow();
             WalSegmentName anew = wal.breaks().higher(at);
-            through = lastRead(path, anew != null && anew.compareTo(run.last()) <= 0 ? anew.previous(size) : run.last(), size);
+            through = lastRead(
+                    path, anew != null && anew.compareTo(run.last()) <= 0 ? anew.previous(size) : run.last(), size);
             SegmentRuns.Run read = run.part(at, through);
             segments += read.count();
             bytes += read.storedBytes();
@@ -145,8 +147,6 @@ public record WalReach(
         WalSegmentSize size = backup.cluster().segmentSize();
         return unbroken(path, path.segmentAt(backup.redo(), size), size, wal).end(size);
     }
-
-
 
     /** Returns the parts of a gap within one timeline that no expiry has removed on purpose, ascending. */
     public static List<LogSpan> lost(LogSpan gap, ExpiredWal expired, WalSegmentSize size) {
@@ -167,8 +167,6 @@ public record WalReach(
         }
         return lost;
     }
-
-
 
     /** Returns this segment, or the last one before the path leaves its timeline. From the segment of a switch on, the newer timeline's file is read. */
     private static WalSegmentName lastRead(TimelinePath path, WalSegmentName last, WalSegmentSize size) {

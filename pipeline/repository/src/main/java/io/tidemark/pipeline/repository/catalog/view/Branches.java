@@ -83,7 +83,9 @@ public final class Branches {
 
     /** Returns the open conflict that a recovery to the end of a path would meet. */
     public Optional<Conflict> openOn(TimelinePath path) {
-        return open.stream().filter(one -> one.timeline().equals(path.timeline())).findFirst();
+        return open.stream()
+                .filter(one -> one.timeline().equals(path.timeline()))
+                .findFirst();
     }
 
     /** Returns the segments at which replay ends, whichever branch it follows. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * cannot be read may have commits. A prepared transaction counts as one. For one search, on a thread that may wait.
  */
 public final class CommitsAfter {
-    
+
     private final SystemIdentifier system;
     private final WalSegmentSize size;
     private final Lsn position;
@@ -50,9 +50,8 @@ public final class CommitsAfter {
     private @Nullable Instant latest;
 
     /** @param segmentsToCount how many segments are read from the first commit on */
-    public CommitsAfter(
-            SystemIdentifier system, WalSegmentSize size, Lsn position, int segmentsToCount) {
-        
+    public CommitsAfter(SystemIdentifier system, WalSegmentSize size, Lsn position, int segmentsToCount) {
+
         this.system = system;
         this.size = size;
         this.position = position;
@@ -68,7 +67,9 @@ public final class CommitsAfter {
             }
             ListedWal listed = ListedWal.from(store, system, WalSegmentName.of(leg.timeline(), position, size), size);
             Lsn end = listed.end(leg.timeline(), size);
-            streamedEnds.put(leg.timeline(), Collections.max(List.of(position, listed.streamed().end(leg.timeline()))));
+            streamedEnds.put(
+                    leg.timeline(),
+                    Collections.max(List.of(position, listed.streamed().end(leg.timeline()))));
             if (end.isAfter(position)) {
                 reach = Collections.min(List.of(end, left));
                 ends.put(leg.timeline(), reach);
@@ -100,7 +101,8 @@ public final class CommitsAfter {
      * @param isComplete false if there may be more
      * @param latest the time of the last commit that was read; null if none has one
      */
-    public record Found(long count, boolean isComplete, @Nullable Instant latest) {}
+    public record Found(
+            long count, boolean isComplete, @Nullable Instant latest) {}
 
     /** The name of a {@code .partial} file does not say where its WAL ends. It counts up to the last branch point, which needs no key of pg_tde. */
     private Lsn usableEnd(SealedObjects objects, TimelineId timeline, Lsn listed) {

@@ -49,7 +49,7 @@ public final class ReadableWal {
         this.size = timelines.size();
         this.isDoubtful = isDoubtful;
         this.histories = new ArrayList<>(timelines.histories());
- Collections.reverse(histories);
+        Collections.reverse(histories);
     }
 
     /**
@@ -90,10 +90,13 @@ public final class ReadableWal {
                 all.remove(segment);
             }
         });
-        return all.timelines().stream().flatMap(timeline -> all.extent(timeline).stream()).toList();
+        return all.timelines().stream()
+                .flatMap(timeline -> all.extent(timeline).stream())
+                .toList();
     }
 
-    private SortedMap<WalSegmentName, RuntimeException> add(List<TimelineHistory> stored, Predicate<TimelineId> isNamed) {
+    private SortedMap<WalSegmentName, RuntimeException> add(
+            List<TimelineHistory> stored, Predicate<TimelineId> isNamed) {
         system.streamed().addTo(wal, size, system.normalSegments()::contains, stored, histories);
         SegmentRuns candidates = system.mayBePartial().copy();
         candidates.leaveOut(size);

@@ -59,9 +59,12 @@ public record WalEnds(ArchivedLog log) {
                     history -> histories.put(history.timeline(), new StoredHistory(history, null)));
         }
         Set<TimelineId> unwanted = named != null
-                ? histories.keySet().stream().filter(one -> one.compareTo(named) > 0).collect(Collectors.toSet())
+                ? histories.keySet().stream()
+                        .filter(one -> one.compareTo(named) > 0)
+                        .collect(Collectors.toSet())
                 : hasPartial ? system.marks().abandoned() : Set.of();
-        Timelines timelines = new Timelines(histories, listed.segments(), List.of(), log.segmentSize()).withAbandoned(unwanted);
+        Timelines timelines =
+                new Timelines(histories, listed.segments(), List.of(), log.segmentSize()).withAbandoned(unwanted);
         ReadableWal.addTo(timelines, system, timelines.histories(), any -> false);
         return ReadableWal.extents(timelines, listed.streamed());
     }
@@ -75,8 +78,10 @@ public record WalEnds(ArchivedLog log) {
                 .toList();
         ListedWal listed = ListedWal.tail(log.objects().store(), log.system(), firsts, new StreamedWal(), size);
         SegmentRuns wal = listed.segments().copy();
-        listed.streamed().addTo(wal, size, listed.segments()::contains, List.of(path.history()), List.of(path.history()));
-        return Collections.max(List.of(known, WalReach.along(path, known, size, wal).lastPosition(size)));
+        listed.streamed()
+                .addTo(wal, size, listed.segments()::contains, List.of(path.history()), List.of(path.history()));
+        return Collections.max(
+                List.of(known, WalReach.along(path, known, size, wal).lastPosition(size)));
     }
 
     /** Lists the WAL that has come since an inventory was read. Only the two newest timelines that are not abandoned grow: one may be a trial. */

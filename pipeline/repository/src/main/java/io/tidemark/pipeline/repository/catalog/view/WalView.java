@@ -85,7 +85,8 @@ public final class WalView {
     /** Lists a system, and once more if that shows a gap: a listing that runs while segments are stored can have a new one without an older one. */
     public static WalView ofCertainGaps(Repository repository, SystemIdentifier system) {
         Inventory first = new Inventory(repository, system);
-        boolean isWhole = first.timelines().stream().allMatch(timeline -> timeline.gaps().isEmpty());
+        boolean isWhole =
+                first.timelines().stream().allMatch(timeline -> timeline.gaps().isEmpty());
         return new WalView(isWhole ? first : new Inventory(repository, system));
     }
 
@@ -169,9 +170,11 @@ public final class WalView {
     /** Returns the gaps of a path from a position on, as far as they are known, the oldest first. */
     public List<Gap> gaps(RecoveryModel model, TimelinePath path, Lsn from) {
         WalSegmentSize size = model.timelines().size();
-        SortedMap<WalSegmentName, ReplayStops.Stop> known = branches(model.timelines()).stops();
+        SortedMap<WalSegmentName, ReplayStops.Stop> known =
+                branches(model.timelines()).stops();
         List<Gap> gaps = new ArrayList<>();
-        for (LogSpan span : WalReach.allGaps(path, from, size, sound(model).timelines().wal())) {
+        for (LogSpan span :
+                WalReach.allGaps(path, from, size, sound(model).timelines().wal())) {
             WalSegmentName at = span.first();
             for (LogSpan lost : WalReach.lost(span, system.expiredWal(), size)) {
                 if (at.compareTo(lost.first()) < 0) {
@@ -180,7 +183,9 @@ public final class WalView {
                 ReplayStops.Stop stop = known.get(lost.first());
                 gaps.add(new Gap(
                         lost,
-                        stop != null ? stop.cause() : system.segments().contains(lost.first()) ? GapCause.DAMAGED : GapCause.MISSING));
+                        stop != null
+                                ? stop.cause()
+                                : system.segments().contains(lost.first()) ? GapCause.DAMAGED : GapCause.MISSING));
                 at = lost.last().next(size);
             }
             if (span.contains(at)) {
@@ -260,7 +265,8 @@ public final class WalView {
     private SegmentRuns streamedAndArchived(WalSegmentSize size) {
         SegmentRuns wal = system.segments().copy();
         wal.leaveOut(size);
-        List<TimelineHistory> stored = histories.values().stream().map(StoredHistory::history).toList();
+        List<TimelineHistory> stored =
+                histories.values().stream().map(StoredHistory::history).toList();
         system.streamed().addTo(wal, size, system.normalSegments()::contains, stored, stored);
         return wal;
     }

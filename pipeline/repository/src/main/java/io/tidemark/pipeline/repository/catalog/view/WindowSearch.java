@@ -36,9 +36,14 @@ record WindowSearch(WalView view, RecoveryModel model) {
         RecoveryModel sound = view.sound(model);
         RecoveryModel.Reach reach = sound.reach(path).orElse(null);
         if (reach == null) {
-            return nothing(system, timelines.wal(), timelines.size(), view.branches(timelines).openOn(path).orElse(null));
+            return nothing(
+                    system,
+                    timelines.wal(),
+                    timelines.size(),
+                    view.branches(timelines).openOn(path).orElse(null));
         }
-        List<Header> ends = List.of(reach.leading().get(0), reach.whole().get(reach.whole().size() - 1));
+        List<Header> ends =
+                List.of(reach.leading().get(0), reach.whole().get(reach.whole().size() - 1));
         // The system knows an incomplete backup from now on, so the next window begins or ends with another one.
         return system.whole().anyIncomplete(ends) ? along(path) : window(sound.timelines(), path, reach);
     }
@@ -83,10 +88,23 @@ record WindowSearch(WalView view, RecoveryModel model) {
     }
 
     /** Returns the window of a system that cannot be restored. */
-    static RecoveryWindow nothing(Inventory system, SegmentRuns wal, @Nullable WalSegmentSize size, @Nullable Conflict conflict) {
+    static RecoveryWindow nothing(
+            Inventory system, SegmentRuns wal, @Nullable WalSegmentSize size, @Nullable Conflict conflict) {
         return new RecoveryWindow(
-                system.system(), 0, null, null, null, null, List.of(), newestWal(system, wal), size,
-                system.damage().findings().size(), null, 0, Collections.emptySortedMap(), conflict);
+                system.system(),
+                0,
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                newestWal(system, wal),
+                size,
+                system.damage().findings().size(),
+                null,
+                0,
+                Collections.emptySortedMap(),
+                conflict);
     }
 
     private static @Nullable WalSegmentName newestWal(Inventory system, SegmentRuns wal) {

@@ -125,7 +125,10 @@ final class RandomRepository implements AutoCloseable {
             histories.put(timeline, TimelineHistory.parse(timeline, text));
         }
         if (random.nextInt(8) == 0) {
-            put(new TimelineMark(SYSTEM, timeline, TimelineMark.Subject.TIMELINE, 1).objectName(), "abandoned", new byte[] {'{', '}'});
+            put(
+                    new TimelineMark(SYSTEM, timeline, TimelineMark.Subject.TIMELINE, 1).objectName(),
+                    "abandoned",
+                    new byte[] {'{', '}'});
         }
     }
 
@@ -198,7 +201,8 @@ final class RandomRepository implements AutoCloseable {
                 List.of(),
                 random.nextInt(30) == 0 ? List.of(commit) : List.of(),
                 Set.of(),
-                ChangedFiles.UNKNOWN, null);
+                ChangedFiles.UNKNOWN,
+                null);
         put(
                 name,
                 Facts.WAL,

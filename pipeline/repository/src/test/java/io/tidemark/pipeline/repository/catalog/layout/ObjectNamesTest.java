@@ -181,7 +181,8 @@ class ObjectNamesTest {
             r -> new CatalogName.TombstoneDecision(system(r), new BackupLabel(stamp(r)), 1 + r.nextInt(3)),
             r -> new CatalogName.Hold(system(r), new BackupLabel(stamp(r))),
             r -> new HoldChange(system(r), new BackupLabel(stamp(r)), r.nextLong() >>> 1),
-            r -> new TimelineMark(system(r), timeline(r), TimelineMark.Subject.values()[r.nextInt(2)], 1 + r.nextInt(99_999_999)),
+            r -> new TimelineMark(
+                    system(r), timeline(r), TimelineMark.Subject.values()[r.nextInt(2)], 1 + r.nextInt(99_999_999)),
             r -> new CatalogName.ExpiredWal(system(r), 1 + r.nextInt(99_999_999)),
             r -> new CatalogName.Index("segments/" + digest(r)));
 

@@ -61,7 +61,8 @@ final class FactsJsonTest {
                 List.of(new LogFacts.Transaction(745, 100, 1 << 20)),
                 List.of(LSN),
                 EnumSet.of(LogFacts.Part.NAMES, LogFacts.Part.DATABASE_REMOVALS),
-                ChangedFiles.UNKNOWN, null);
+                ChangedFiles.UNKNOWN,
+                null);
     }
 
     @Test
@@ -124,7 +125,8 @@ final class FactsJsonTest {
                 some.transactions(),
                 some.damage(),
                 Set.of(),
-                ChangedFiles.UNKNOWN, null);
+                ChangedFiles.UNKNOWN,
+                null);
 
         Facts facts = LogFactsField.into(
                 Facts.of(Facts.WAL, new ContentDigest("0".repeat(64), 1), Instant.EPOCH, "test"), much);

@@ -70,7 +70,8 @@ final class GroupLogTest {
                             List.of(),
                             List.of(),
                             Set.of(),
-                            ChangedFiles.UNKNOWN, null),
+                            ChangedFiles.UNKNOWN,
+                            null),
                     0));
         }
         return runs;

@@ -169,7 +169,8 @@ final class LogIndexTest {
                             List.of(),
                             List.of(),
                             Set.of(),
-                            ChangedFiles.UNKNOWN, null));
+                            ChangedFiles.UNKNOWN,
+                            null));
         }
     }
 

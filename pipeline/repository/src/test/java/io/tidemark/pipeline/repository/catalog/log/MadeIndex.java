@@ -124,7 +124,8 @@ public final class MadeIndex {
                 largest,
                 List.of(),
                 Set.of(),
-                ChangedFiles.UNKNOWN, null);
+                ChangedFiles.UNKNOWN,
+                null);
     }
 
     /** Stores a real segment, full to its end. */

@@ -167,7 +167,8 @@ final class RecoveryWindowTest {
                 List.of(),
                 List.of(segment.start(Wal.SIZE).plus(4096)),
                 Set.of(),
-                ChangedFiles.NONE, null);
+                ChangedFiles.NONE,
+                null);
         repository.put(
                 ObjectNames.segment(Backups.SYSTEM, segment),
                 new byte[] {1, 2, 3},

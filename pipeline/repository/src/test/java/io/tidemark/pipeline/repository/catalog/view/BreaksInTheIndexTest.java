@@ -42,9 +42,28 @@ final class BreaksInTheIndexTest {
             Lsn start = segment.start(Wal.SIZE);
             Lsn previous = start.plus(-Wal.SIZE.bytes() + (number == broken ? 48 : 40));
             LogFacts facts = new LogFacts(
-                    1, null, null, null, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-                    List.of(), Set.of(), ChangedFiles.NONE,
-                    new Seam(start, segment.end(Wal.SIZE), previous, start.plus(40), Lsn.INVALID, /* isBroken= */ false));
+                    1,
+                    null,
+                    null,
+                    null,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    Set.of(),
+                    ChangedFiles.NONE,
+                    new Seam(
+                            start,
+                            segment.end(Wal.SIZE),
+                            previous,
+                            start.plus(40),
+                            Lsn.INVALID,
+                            /* isBroken= */ false));
             repository.walWith(segment, known -> LogFactsField.into(known, facts));
         }
     }
@@ -53,7 +72,8 @@ final class BreaksInTheIndexTest {
         WalView view = new WalView(new Inventory(repository.objects(), Backups.SYSTEM), stops);
         RecoveryModel model = view.model(Wal.SIZE);
         view.examine(model.timelines(), any -> true);
-        return view.gaps(model, model.pathTo(TimelineId.FIRST), Wal.segment(1, 1).start(Wal.SIZE));
+        return view.gaps(
+                model, model.pathTo(TimelineId.FIRST), Wal.segment(1, 1).start(Wal.SIZE));
     }
 
     private static WalView.Gap breakBefore(int number) {
