@@ -85,7 +85,8 @@ final class Splits {
 
         history.must(List.of("expire", RULE + "keep-last=1", RULE + "grace=0s"));
         history.must(List.of("timeline", "--keep-branch", branch(history, "refused")));
-        new Restores(history).copy(Target.head(history, CommitLedger.timeline(production.session())));
+        CommitLedger.Commit head = history.ledger().head();
+        new Restores(history).copy(new Target(List.of("--latest"), List.of(head), head.timeline(), any -> true));
         Accidents.promoteWithoutArchivedWal(history);
         history.archiveEverything();
         Agreement.require(history);

@@ -61,6 +61,8 @@ final class CloneTest {
         server.start();
         try (Connection session = server.connect()) {
             clone.write(session, 10);
+            Cluster.execute(session, "CREATE TABLE of_the_clone (id int)");
+ Cluster.execute(session, "DROP TABLE of_the_clone");
             cluster.backup(server);
             clone.write(session, 10);
             Cluster.archiveEverything(session);
@@ -105,6 +107,8 @@ final class CloneTest {
                 .contains("pg_promote");
         answers.expireAllBut(1);
 
+        assertThat(answers.refusedRestore(8, "--before", "drop table of_the_clone", "--yes", "--archived-wal-only"))
+                .contains("only the branch that was stored first was searched");
         assertThat(cluster.recovered("kept")).isEqualTo(production.last().state());
         assertThat(answers.info()).contains("archives nothing yet").doesNotContain("prod: OK");
     }

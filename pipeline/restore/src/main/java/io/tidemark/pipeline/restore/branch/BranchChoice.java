@@ -117,17 +117,21 @@ public final class BranchChoice {
                 : follow(wal, until, first, twice);
     }
 
-    /** On an earlier timeline, a promotion has chosen the branch. A user who restores one backup without more WAL has chosen it too. */
+    /** On an earlier timeline, a promotion has chosen the branch. A backup without more WAL needs no branch if there is no doubt which backup is meant. */
     private boolean mayHideTheBackupsBranch(Lsn conflict) {
+        boolean isMeant = goal.backup() != null
+                || openConflict().isEmpty() && system.inventory().unexpired().size() == 1;
         return path.segmentAt(conflict, size).timeline().equals(path.timeline())
-                && (goal.backup() == null || goal.target().kind() != RecoveryTarget.Kind.IMMEDIATE);
+                && !(isMeant && goal.target().kind() == RecoveryTarget.Kind.IMMEDIATE);
+    }
+
+    private Optional<Conflict> openConflict() {
+        return system.conflictOn(path.timeline()).filter(conflict -> Branches.isOpen(conflict, timelines));
     }
 
     /** The WAL between the conflict and the backup is gone, so only the backup's own branch can be restored from it. */
     private void requireBackupsBranch(List<BranchName> asked) {
-        Conflict open = system.conflictOn(path.timeline())
-                .filter(conflict -> Branches.isOpen(conflict, timelines))
-                .orElse(null);
+        Conflict open = openConflict().orElse(null);
         if (asked.stream().anyMatch(name -> !isStored(name))) {
             throw new BackupElsewhere("backup " + backup.label() + " was made on another branch of WAL");
         }

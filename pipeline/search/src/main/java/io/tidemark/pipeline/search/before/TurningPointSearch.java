@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
@@ -19,6 +20,8 @@ import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.repository.catalog.view.Branches;
 import io.tidemark.pipeline.repository.catalog.view.WalEnds;
 import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.runtime.server.ServerAnswer;
@@ -53,6 +56,7 @@ public final class TurningPointSearch {
     private final String repository;
     private final ArchivedLog log;
     private final ArchivedPath path;
+    private final Inventory inventory;
     private final DropSearch removals;
     private final RowSearch rows;
     private final SearchEnd end;
@@ -71,6 +75,7 @@ public final class TurningPointSearch {
         this.repository = repository;
         this.log = log;
         this.path = path;
+        this.inventory = inventory;
         this.removals = new DropSearch(log, inventory, cpu);
         this.rows = new RowSearch(log, inventory, path.spans(), cpu);
     }
@@ -255,8 +260,24 @@ public final class TurningPointSearch {
                 });
     }
 
+    /** The search reads the segments that were stored first. Their positions mean nothing on another branch, which may have a later statement too. */
+    private void requireOneBranchFrom(Lsn position) {
+        Branches.firstInDoubt(inventory, TimelinePath.of(path.history()), position, path.size())
+                .ifPresent(conflict -> {
+                    throw new RefusedForSafety(
+                            "a statement was found at " + position + ", but WAL from there on was written more than once, and only the"
+                                    + " branch that was stored first was searched",
+                            "name the moment with --time instead"
+                                    + (conflict.isDecided() || conflict.stored() == null
+                                            ? ""
+                                            : ". If that branch is production: "
+                                                    + ShownCommand.of("timeline", "--keep-branch", conflict.stored())));
+                });
+    }
+
     /** Counts the transactions that were committed after a position, without the one that removed the object. */
     private TurningPoint withLaterCommits(RemovedObjects removed, Lsn position, List<TurningPoint.Other> others) {
+        requireOneBranchFrom(position);
         AtomicLong later = new AtomicLong();
         AtomicReference<@Nullable Instant> until = new AtomicReference<>();
         BiConsumer<Long, Instant> add = (commits, last) -> {

@@ -1,5 +1,5 @@
 /**
- * Says what can be restored of one system. Every command that shows or needs a recovery window asks here.
+ * Says what can be restored of one system, from the WAL that {@code catalog.view} has added up.
  * Start with {@link io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel}, which does no I/O.
  * Flow: Inventory -> WalView -> RecoveryModel -> RecoveryWindow and TimelinesInUse.
  */

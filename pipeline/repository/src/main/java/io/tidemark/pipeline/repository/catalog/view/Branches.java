@@ -1,9 +1,13 @@
 package io.tidemark.pipeline.repository.catalog.view;
 
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
@@ -21,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says what conflicting WAL means for the stored segments and the backups. It does no I/O.
+ * Says what conflicting WAL means  for the stored segments and the backups.
  *
  * <p>A conflict is open until a person keeps the stored branch, or until a promotion continues one of the two. While it is open, nothing after its
  * first segment is certain to be production's. If the refused server was promoted, the stored segments have a break where its own ones go on. A
@@ -75,6 +79,20 @@ public final class Branches {
                         .filter(history -> !timelines.isAbandoned(history.timeline()))
                         .flatMap(history -> history.endOf(conflict.timeline()).stream())
                         .allMatch(left -> left.isBefore(conflict.first().start(timelines.size())));
+    }
+
+    /** Returns a conflict because of which a recovery along a path may replay other WAL after a position than the stored one. Blocks. */
+    public static Optional<Conflict> firstInDoubt(Inventory system, TimelinePath path, Lsn from, WalSegmentSize size) {
+        Set<TimelineId> twice = system.rivalFiles().stream()
+                .map(CatalogName.Rival::file)
+                .filter(WalSegmentName::isName)
+                .map(WalSegmentName::parse)
+                .filter(one -> one.fits(size) && one.end(size).isAfter(from) && path.segmentAt(one.start(size), size).equals(one))
+                .map(WalSegmentName::timeline)
+                .collect(Collectors.toSet());
+        return twice.isEmpty()
+                ? Optional.empty()
+                : system.conflicts(system.marks()).stream().filter(one -> twice.contains(one.timeline())).findFirst();
     }
 
     public List<Conflict> open() {
