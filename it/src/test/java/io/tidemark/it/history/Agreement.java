@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  */
 final class Agreement {
 
+    /** A standby's backup has WAL that the archive lacks. The plan replays it, but no time in it is known, so it is no part of the window. */
+    private static final String OWN_WAL = "is not archived yet: recovery takes it from the backup";
+
     private final History history;
     private final JsonObject system;
 
@@ -110,9 +113,15 @@ final class Agreement {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         CommitLedger ledger = history.ledger();
-        assertThat(ledger.at(window.until()))
-                .as("the commit at the end of the window, and that of the plan")
-                .isEqualTo(ledger.at(reached));
+        if (planned.output().contains(OWN_WAL)) {
+            assertThat(window.until())
+                    .as("the end of the window, and that of the plan")
+                    .isBeforeOrEqualTo(reached);
+        } else {
+            assertThat(ledger.at(window.until()))
+                    .as("the commit at the end of the window, and that of the plan")
+                    .isEqualTo(ledger.at(reached));
+        }
         assertThat(window.until())
                 .as("the end of the window")
                 .isAfterOrEqualTo(ledger.lastArchived().get(0).time());

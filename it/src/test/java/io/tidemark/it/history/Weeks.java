@@ -11,7 +11,7 @@ import io.tidemark.it.cluster.Repositories;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
-import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.repository.catalog.pieces.PieceNames;
 import io.tidemark.pipeline.tools.scratch.Programs;
 import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
@@ -129,7 +129,7 @@ final class Weeks {
     }
 
     private static @Nullable WalSegmentName segment(String name) {
-        StreamPiece piece = StreamedSegments.pieceOf(ObjectName.of(name));
+        StreamPiece piece = PieceNames.pieceOf(ObjectName.of(name));
         return piece != null
                 ? piece.segment(SIZE)
                 : name.contains("/wal/") ? ObjectNames.walSegment(ObjectName.of(name)) : null;

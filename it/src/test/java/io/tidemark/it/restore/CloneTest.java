@@ -62,7 +62,7 @@ final class CloneTest {
         try (Connection session = server.connect()) {
             clone.write(session, 10);
             Cluster.execute(session, "CREATE TABLE of_the_clone (id int)");
- Cluster.execute(session, "DROP TABLE of_the_clone");
+            Cluster.execute(session, "DROP TABLE of_the_clone");
             cluster.backup(server);
             clone.write(session, 10);
             Cluster.archiveEverything(session);

@@ -24,7 +24,9 @@ final class ReleasedBranchesTest {
     @Test
     void resetInOldWal_isAGap_butTheCleanShutdownIsNone() {
         assertThat(released.run(0, "wal gaps").out()).contains("in 1 place", "000000010000000000000009, " + BREAK);
-        assertThat(released.run(4, "restore --to restored --dry-run --backup " + BEFORE_THE_RESET).err()).contains(BREAK);
+        assertThat(released.run(4, "restore --to restored --dry-run --backup " + BEFORE_THE_RESET)
+                        .err())
+                .contains(BREAK);
     }
 
     @Test

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.hint.ShownCommand;
-import io.tidemark.pipeline.repository.catalog.damage.GapCause;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.stops.GapCause;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.search.gaps.GapReport;

@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.wal.StreamCheck;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.repository.catalog.pieces.PieceNames;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
@@ -46,7 +47,7 @@ final class PieceWriter implements AutoCloseable {
     private final List<Map.Entry<Lsn, ByteBuffer>> known;
 
     /** The WAL from {@link #group} to {@link #received}. */
-    private final byte[] memory = new byte[StreamedSegments.MOST_PIECE_BYTES];
+    private final byte[] memory = new byte[PieceNames.MOST_PIECE_BYTES];
 
     private Lsn group;
     private int groupPieces;

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.pieces.PieceNames;
 import io.tidemark.pipeline.repository.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.repository.catalog.segments.WalState;
 import io.tidemark.pipeline.repository.catalog.testing.FixedKeyring;
@@ -49,7 +50,7 @@ final class PieceWriterTest {
     private static final TimelineId TIMELINE = TimelineId.of(1);
     private static final int NOOP = 0x20;
     private static final int PAGE = 8192;
-    private static final int PIECE = StreamedSegments.MOST_PIECE_BYTES;
+    private static final int PIECE = PieceNames.MOST_PIECE_BYTES;
     private static final Lsn START = new Lsn(SIZE.bytes());
 
     private final SealingKeyset keyset = SealingKeyset.create();

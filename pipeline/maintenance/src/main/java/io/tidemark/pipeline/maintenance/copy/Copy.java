@@ -22,6 +22,7 @@ import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.pieces.PieceNames;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
@@ -186,7 +187,7 @@ public final class Copy {
         SegmentRuns archived = system.normalSegments();
         ExpiredWal expired = system.expiredWal();
         return route.missing(ObjectNames.streamPrefix(system.system())).filter(object -> {
-            StreamPiece piece = StreamedSegments.pieceOf(object.name());
+            StreamPiece piece = PieceNames.pieceOf(object.name());
             return route.share.has(object.name())
                     && isKnown(route, object)
                     && piece != null

@@ -55,7 +55,7 @@ final class SeamTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 8, 16, 24, 32, 4000})
+    @ValueSource(ints = {0, 8, 16, 24, 32, 1000})
     void recordAtTheBorder_isNoBreak_whetherItIsLongOrGivenUp(int room) {
         for (Consumer<MadeWal> record : List.<Consumer<MadeWal>>of(
                 wal -> wal.commit(7, NOON), wal -> wal.longCommit(7, NOON, 700_000), wal -> wal.abandoned(20_000))) {

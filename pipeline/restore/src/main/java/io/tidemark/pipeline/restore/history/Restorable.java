@@ -8,8 +8,8 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
+import io.tidemark.pipeline.repository.catalog.branch.Conflict;
 import io.tidemark.pipeline.repository.catalog.expiry.ExpiredWal;
-import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
@@ -171,7 +171,7 @@ public final class Restorable {
 
     /** Whether streamed pieces hold a segment up to a position. */
     public boolean isStreamed(WalSegmentName segment, Lsn until, WalSegmentSize size) {
-        return !inventory.streamed().endIn(segment, size).isBefore(until);
+        return ReadableWal.isStreamed(inventory, segment, until, size);
     }
 
     /**

@@ -23,6 +23,7 @@ import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.repository.catalog.pieces.PieceNames;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
@@ -151,7 +152,7 @@ final class EncryptedWalCheckTest {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, new Capture(new Node("db9-000000"), capture.capture()), encrypted(OUTAGE));
         byte[] plain = encrypted(OUTAGE, encrypted(OUTAGE));
-        int length = StreamedSegments.MOST_PIECE_BYTES;
+        int length = PieceNames.MOST_PIECE_BYTES;
         for (int at = 0; at < plain.length; at += length) {
             Lsn start = OUTAGE.start(Wal.SIZE).plus(at);
             await(SmallDocuments.put(

@@ -265,7 +265,8 @@ public final class TurningPointSearch {
         Branches.firstInDoubt(inventory, TimelinePath.of(path.history()), position, path.size())
                 .ifPresent(conflict -> {
                     throw new RefusedForSafety(
-                            "a statement was found at " + position + ", but WAL from there on was written more than once, and only the"
+                            "a statement was found at " + position
+                                    + ", but WAL from there on was written more than once, and only the"
                                     + " branch that was stored first was searched",
                             "name the moment with --time instead"
                                     + (conflict.isDecided() || conflict.stored() == null

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.search.timeline;
 
-import io.tidemark.pipeline.repository.catalog.damage.GapCause;
+import io.tidemark.pipeline.repository.catalog.stops.GapCause;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Backup;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Gap;
 import io.tidemark.pipeline.search.timeline.RecoveryMap.Lane;

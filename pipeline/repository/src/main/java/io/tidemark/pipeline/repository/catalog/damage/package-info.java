@@ -4,7 +4,6 @@
  * <p>{@link io.tidemark.pipeline.repository.catalog.damage.DamageRecords} reads and writes one record for each finding about an object.
  * {@link io.tidemark.pipeline.repository.catalog.damage.DamageRecorder} writes them for whatever command meets damage. {@link
  * io.tidemark.pipeline.repository.catalog.damage.KnownDamage} says which backups and which WAL they concern.
- * {@link io.tidemark.pipeline.repository.catalog.damage.ReplayStops} finds the stored segments at which replay ends, such as those after a break.
  */
 @NullMarked
 package io.tidemark.pipeline.repository.catalog.damage;

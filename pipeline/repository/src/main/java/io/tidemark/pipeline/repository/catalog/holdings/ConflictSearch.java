@@ -7,6 +7,8 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.ForeignObject;
 import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.repository.catalog.branch.Conflict;
+import io.tidemark.pipeline.repository.catalog.branch.KeptBranch;
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.log.LogFactsField;

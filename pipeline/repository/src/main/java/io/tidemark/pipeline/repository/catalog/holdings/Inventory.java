@@ -10,6 +10,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.Systems;
+import io.tidemark.pipeline.repository.catalog.branch.Conflict;
 import io.tidemark.pipeline.repository.catalog.cluster.ClusterVerdicts;
 import io.tidemark.pipeline.repository.catalog.damage.Damage;
 import io.tidemark.pipeline.repository.catalog.damage.DamageRecords;

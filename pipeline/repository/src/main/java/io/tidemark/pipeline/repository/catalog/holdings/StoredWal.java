@@ -21,6 +21,7 @@ import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.log.ListedWal;
 import io.tidemark.pipeline.repository.catalog.log.WalVersions;
+import io.tidemark.pipeline.repository.catalog.pieces.PieceNames;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
@@ -88,7 +89,7 @@ final class StoredWal {
     void add(CatalogName name, StoredObject object) {
         long sizeBytes = object.sizeBytes();
         versions.add(name, object);
-        StreamPiece piece = StreamedSegments.pieceOf(name);
+        StreamPiece piece = PieceNames.pieceOf(name);
         if (piece != null) {
             streamed.add(piece);
             return;

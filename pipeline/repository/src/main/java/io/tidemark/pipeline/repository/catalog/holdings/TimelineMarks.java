@@ -3,6 +3,7 @@ package io.tidemark.pipeline.repository.catalog.holdings;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.repository.catalog.branch.KeptBranch;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.layout.TimelineMark;

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.repository.catalog.recovery;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
-import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
+import io.tidemark.pipeline.repository.catalog.branch.Conflict;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.stops.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

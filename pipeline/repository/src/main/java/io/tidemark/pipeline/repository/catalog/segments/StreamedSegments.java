@@ -10,10 +10,10 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
-import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.repository.catalog.pieces.PieceNames;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.sinks.ObjectName;
@@ -36,8 +36,6 @@ import reactor.core.publisher.Mono;
 public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
     /** The kind in the facts of a piece. */
     public static final String KIND = "stream";
-
-    public static final int MOST_PIECE_BYTES = 4 << 20;
 
     /** Small pieces are read many at a time, within this much memory. */
     private static final int READ_AHEAD_BYTES = 8 << 20;
@@ -80,18 +78,6 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
         }
     }
 
-    /** Returns the piece that an object holds; null if it is no piece, or has a length that no piece can have. */
-    public static @Nullable StreamPiece pieceOf(CatalogName name) {
-        return name.original() instanceof StreamPiece piece
-                        && Long.compareUnsigned(piece.end().distanceFrom(piece.start()), MOST_PIECE_BYTES) <= 0
-                ? piece
-                : null;
-    }
-
-    public static @Nullable StreamPiece pieceOf(ObjectName name) {
-        return ObjectNames.parse(name).map(StreamedSegments::pieceOf).orElse(null);
-    }
-
     public PieceNames names() {
         return new PieceNames(objects.store(), system);
     }
@@ -102,7 +88,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
             Map<WalSegmentName, Mono<Boolean>> answers = new HashMap<>();
             return objects.list(ObjectNames.streamPrefix(system))
                     .transform(inTurn(
-                            object -> Mono.justOrEmpty(pieceOf(object.name()))
+                            object -> Mono.justOrEmpty(PieceNames.pieceOf(object.name()))
                                     .flatMap(piece -> answers.computeIfAbsent(
                                             piece.segment(size),
                                             segment -> test.apply(segment).cache()))
@@ -139,7 +125,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
 
     /** Does the same without looking for a {@link Cover#later} piece in other segments. */
     public Mono<Cover> coverWithin(WalSegmentName segment, WalSegmentSize size) {
-        return cover(segment, size, one -> names().namesIn(one, size).mapNotNull(StreamedSegments::pieceOf));
+        return cover(segment, size, one -> names().namesIn(one, size).mapNotNull(PieceNames::pieceOf));
     }
 
     private Mono<Cover> cover(
@@ -254,7 +240,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
 
     /** Emits the WAL in one piece. */
     public Mono<ByteBuffer> read(StreamPiece piece) {
-        return objects.smallFile(piece.objectName(), MOST_PIECE_BYTES, facts -> {
+        return objects.smallFile(piece.objectName(), PieceNames.MOST_PIECE_BYTES, facts -> {
             if (facts.size() != piece.bytes()) {
                 throw new IntegrityFailed(piece.objectName() + " is corrupt: it holds " + facts.size()
                         + " bytes, but its name says " + piece.bytes());

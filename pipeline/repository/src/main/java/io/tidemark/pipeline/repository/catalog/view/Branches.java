@@ -4,14 +4,14 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.repository.catalog.damage.GapCause;
-import io.tidemark.pipeline.repository.catalog.damage.ReplayStops;
-import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
+import io.tidemark.pipeline.repository.catalog.branch.Conflict;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.repository.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.repository.catalog.stops.GapCause;
+import io.tidemark.pipeline.repository.catalog.stops.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import java.util.Collections;
@@ -87,12 +87,16 @@ public final class Branches {
                 .map(CatalogName.Rival::file)
                 .filter(WalSegmentName::isName)
                 .map(WalSegmentName::parse)
-                .filter(one -> one.fits(size) && one.end(size).isAfter(from) && path.segmentAt(one.start(size), size).equals(one))
+                .filter(one -> one.fits(size)
+                        && one.end(size).isAfter(from)
+                        && path.segmentAt(one.start(size), size).equals(one))
                 .map(WalSegmentName::timeline)
                 .collect(Collectors.toSet());
         return twice.isEmpty()
                 ? Optional.empty()
-                : system.conflicts(system.marks()).stream().filter(one -> twice.contains(one.timeline())).findFirst();
+                : system.conflicts(system.marks()).stream()
+                        .filter(one -> twice.contains(one.timeline()))
+                        .findFirst();
     }
 
     public List<Conflict> open() {

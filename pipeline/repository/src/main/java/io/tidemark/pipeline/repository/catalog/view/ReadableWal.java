@@ -199,4 +199,9 @@ public final class ReadableWal {
                         .anyMatch(backup -> backup.timeline().equals(timeline)
                                 && backup.stop().lsn().isAfter(segment.start(size)));
     }
+
+    /** Whether streamed pieces hold a segment up to a position. */
+    public static boolean isStreamed(Inventory system, WalSegmentName segment, Lsn until, WalSegmentSize size) {
+        return !system.streamed().endIn(segment, size).isBefore(until);
+    }
 }

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.repository.catalog.view;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.repository.catalog.holdings.Conflict;
+import io.tidemark.pipeline.repository.catalog.branch.Conflict;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;

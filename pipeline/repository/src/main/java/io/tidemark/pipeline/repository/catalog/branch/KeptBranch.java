@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.holdings;
+package io.tidemark.pipeline.repository.catalog.branch;
 
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
@@ -18,7 +18,7 @@ public record KeptBranch(int number, BranchName branch, List<String> covered) {
     }
 
     /** @throws IllegalArgumentException for anything that no version writes. Later versions may add fields */
-    static KeptBranch parse(int number, byte[] line) {
+    public static KeptBranch parse(int number, byte[] line) {
         JsonFields fields = JsonFields.parse("file", ByteBuffer.wrap(line));
         fields.whole("format", 1, 1);
         return new KeptBranch(

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.holdings;
+package io.tidemark.pipeline.repository.catalog.branch;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;

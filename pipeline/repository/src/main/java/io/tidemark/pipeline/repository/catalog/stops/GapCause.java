@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.damage;
+package io.tidemark.pipeline.repository.catalog.stops;
 
 /** Why no recovery gets through a part of the WAL. */
 public enum GapCause {

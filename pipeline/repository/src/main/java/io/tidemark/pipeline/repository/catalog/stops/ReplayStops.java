@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.damage;
+package io.tidemark.pipeline.repository.catalog.stops;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.segments;
+package io.tidemark.pipeline.repository.catalog.pieces;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -15,6 +16,7 @@ import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /** Lists the streamed pieces of one system. That needs no key. */
@@ -23,11 +25,25 @@ public record PieceNames(ObjectStore store, SystemIdentifier system) {
     /** So many names come with one request. */
     public static final int FEW_PIECES = 1000;
 
+    public static final int MOST_PIECE_BYTES = 4 << 20;
+
     private static final String DIGITS = "0123456789abcdef";
+
+    /** Returns the piece that an object holds; null if it is no piece, or has a length that no piece can have. */
+    public static @Nullable StreamPiece pieceOf(CatalogName name) {
+        return name.original() instanceof StreamPiece piece
+                        && Long.compareUnsigned(piece.end().distanceFrom(piece.start()), MOST_PIECE_BYTES) <= 0
+                ? piece
+                : null;
+    }
+
+    public static @Nullable StreamPiece pieceOf(ObjectName name) {
+        return ObjectNames.parse(name).map(PieceNames::pieceOf).orElse(null);
+    }
 
     /** Returns all pieces, by timeline and position. */
     public Flux<StreamPiece> pieces() {
-        return names(ObjectNames.streamPrefix(system)).mapNotNull(StreamedSegments::pieceOf);
+        return names(ObjectNames.streamPrefix(system)).mapNotNull(PieceNames::pieceOf);
     }
 
     /** Returns the pieces of a timeline that begin at a position or after it. */
@@ -44,7 +60,7 @@ public record PieceNames(ObjectStore store, SystemIdentifier system) {
                                         .filter(name -> name.value().compareTo(after) > 0)
                                 : Flux.fromIterable(beginningsFrom(from))
                                         .transform(inTurn(digits -> names(prefix + digits), 1)));
-        return names.mapNotNull(StreamedSegments::pieceOf);
+        return names.mapNotNull(PieceNames::pieceOf);
     }
 
     /**
@@ -58,7 +74,7 @@ public record PieceNames(ObjectStore store, SystemIdentifier system) {
         return Flux.fromStream(() -> Stream.iterate(first, segment -> segment.next(size)))
                 .transform(inTurn(
                         segment -> namesIn(segment, size)
-                                .mapNotNull(StreamedSegments::pieceOf)
+                                .mapNotNull(PieceNames::pieceOf)
                                 .collectList(),
                         1))
                 .takeWhile(pieces -> !pieces.isEmpty())
@@ -83,7 +99,7 @@ public record PieceNames(ObjectStore store, SystemIdentifier system) {
         return names(ObjectNames.streamPrefix(system) + segment.timeline() + "/"
                         + segment.start(size).hex16().substring(0, ownDigits))
                 .filter(name -> {
-                    StreamPiece piece = StreamedSegments.pieceOf(name);
+                    StreamPiece piece = PieceNames.pieceOf(name);
                     return piece != null && piece.segment(size).equals(segment);
                 });
     }

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.repository.catalog.damage;
+package io.tidemark.pipeline.repository.catalog.stops;
 
 import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
