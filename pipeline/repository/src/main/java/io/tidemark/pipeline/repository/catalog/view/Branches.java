@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says what conflicting WAL means  for the stored segments and the backups.
+ * Says what conflicting WAL means for the stored segments and the backups.
  *
  * <p>A conflict is open until a person keeps the stored branch, or until a promotion continues one of the two. While it is open, nothing after its
  * first segment is certain to be production's. If the refused server was promoted, the stored segments have a break where its own ones go on. A
