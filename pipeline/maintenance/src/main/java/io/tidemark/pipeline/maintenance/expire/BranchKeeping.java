@@ -62,18 +62,19 @@ public record BranchKeeping(MarkWriter writer) {
                 covered.addAll(further);
             }
         }
-        KeptBranch kept = new KeptBranch(lastNumber(repositories, system, timeline) + 1, found.getValue(), covered);
+        int number = lastNumber(repositories, system, timeline) + 1;
         listed.forEach((repository, systems) -> {
             if (systems.stream().anyMatch(one -> one.system().equals(system))) {
-                done.accept(put(repository, system, kept));
+                done.accept(put(repository, system, number, found.getValue(), covered));
             }
         });
     }
 
-    private Kept put(Repository repository, SystemIdentifier system, KeptBranch kept) {
-        TimelineId timeline = kept.branch().timeline();
-        ObjectName name = new TimelineMark(system, timeline, TimelineMark.Subject.BRANCH, kept.number()).objectName();
-        if (!writer.put(repository, name, "branch", kept.line())) {
+    private Kept put(
+            Repository repository, SystemIdentifier system, int number, BranchName branch, List<String> covered) {
+        TimelineId timeline = branch.timeline();
+        ObjectName name = new TimelineMark(system, timeline, TimelineMark.Subject.BRANCH, number).objectName();
+        if (!writer.put(repository, name, "branch", KeptBranch.line(branch, covered))) {
             throw new Busy("another process has decided about timeline " + timeline.number() + " in " + repository
                     + " right now");
         }
@@ -84,7 +85,7 @@ public record BranchKeeping(MarkWriter writer) {
                         .findFirst())
                 .map(Conflict::remedy)
                 .orElse(null);
-        return new Kept(repository.name(), timeline.number(), kept.branch().toString(), remedy);
+        return new Kept(repository.name(), timeline.number(), branch.toString(), remedy);
     }
 
     private static Stream<String> files(Inventory system, TimelineId timeline) {

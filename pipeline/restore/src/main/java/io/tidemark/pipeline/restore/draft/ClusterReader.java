@@ -14,6 +14,7 @@ import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.repository.catalog.heads.BackupHeads;
+import io.tidemark.pipeline.repository.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
@@ -22,6 +23,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
+import io.tidemark.pipeline.repository.catalog.view.Branches;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Restorable;
@@ -49,10 +51,12 @@ final class ClusterReader {
     private final RecoveryGoal goal;
 
     private final HistoryChoice histories;
+    private final TimelineMarks marks;
     private final List<String> notes = new ArrayList<>();
     private final List<RuntimeException> unusable = new ArrayList<>();
 
-    ClusterReader(RestoreSource source, RecoveryGoal goal, HistoryChoice histories) {
+    ClusterReader(RestoreSource source, RecoveryGoal goal, HistoryChoice histories, TimelineMarks marks) {
+        this.marks = marks;
         this.source = source;
         this.goal = goal;
 
@@ -152,7 +156,18 @@ final class ClusterReader {
         return Flux.fromIterable(system.inventory().manifests().keySet())
                 .filter(label -> asked == null ? !hasExpired(system, label) : label.equals(asked))
                 .doOnNext(label -> noteExpired(system, label))
-                .transform(sideBySideInOrder(label -> header(heads, label), OPEN_AT_ONCE));
+                .transform(sideBySideInOrder(label -> header(heads, label), OPEN_AT_ONCE))
+                .filter(backup -> asked != null || isPlaced(system, backup));
+    }
+
+    private boolean isPlaced(Restorable system, Header backup) {
+        boolean isUnplaced = Branches.isUnplaced(backup, system.inventory(), marks, goal.branches());
+        if (isUnplaced) {
+            note("backup " + backup.label() + " was not considered: repository \"" + source.name()
+                    + "\" lacks the conflicting WAL that tells which server it is from. If you know that it is production's: --backup "
+                    + backup.label());
+        }
+        return !isUnplaced;
     }
 
     private static @Nullable Tombstone tombstone(Restorable system, BackupLabel label) {

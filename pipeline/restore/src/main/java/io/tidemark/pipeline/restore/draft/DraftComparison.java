@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.draft;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.repository.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelineStart;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
@@ -11,6 +12,7 @@ import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Compares the drafts of several repositories. Above all, it keeps a restore to the latest point from using a repository that lags behind, because a
@@ -19,6 +21,35 @@ import java.util.List;
  */
 public final class DraftComparison {
     private DraftComparison() {}
+
+    /**
+     * Removes the drafts of optional repositories that know nothing of a conflict in a required one. Fails if one of them reaches further, because
+     * what it has beyond may be production's, or a clone's.
+     */
+    public static void leaveOutUnaware(RecoveryGoal goal, List<Draft> drafts, List<String> required) {
+        Predicate<Draft> isRequired = draft -> required.contains(draft.source().name());
+        for (Draft aware : drafts.stream().filter(isRequired).toList()) {
+            TimelineId timeline = aware.path().timeline();
+            List<Draft> unaware = drafts.stream()
+                    .filter(isRequired.negate())
+                    .filter(draft -> draft.path().timeline().equals(timeline)
+                            && aware.system().conflictOn(timeline).isPresent()
+                            && draft.system().conflictOn(timeline).isEmpty())
+                    .toList();
+            for (Draft other : unaware) {
+                if (isLatest(goal) && other.end().isAfter(aware.end())) {
+                    throw new BranchUndecided(new RefusedForSafety(
+                            "repository \"" + aware.source().name() + "\" has conflicting WAL, and \""
+                                    + other.source().name() + "\" has later WAL, up to " + other.end()
+                                    + ", which may be from either server",
+                            "restore from each into a directory of its own, and compare: --repository "
+                                    + ShellWord.of(aware.source().name()) + " or --repository "
+                                    + ShellWord.of(other.source().name())));
+                }
+            }
+            drafts.removeAll(unaware);
+        }
+    }
 
     /**
      * Sorts the drafts by how far they reach, and then by whether they need something that is damaged. A draft whose WAL goes on where the newest timeline has branched off comes after all others, however far it

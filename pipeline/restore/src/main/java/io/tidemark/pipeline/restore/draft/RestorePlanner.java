@@ -103,7 +103,7 @@ public final class RestorePlanner {
         this.destination = request.destination();
         this.principals = principals;
         this.histories = new HistoryChoice(source, goal);
-        this.reader = new ClusterReader(source, goal, histories);
+        this.reader = new ClusterReader(source, goal, histories, marks);
     }
 
     /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */

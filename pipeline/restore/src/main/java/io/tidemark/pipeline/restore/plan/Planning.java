@@ -191,13 +191,15 @@ public record Planning(
                             failures.subList(0, place))
                     .ifPresent(drafts::add);
         }
-        DraftComparison.sortBestFirst(drafts);
-        DraftComparison.requireNoneParallel(request.goal(), drafts);
+
         // Only a required repository has every segment that PostgreSQL has archived.
         List<String> required = offers.stream()
                 .filter(offer -> offer.requirement() == Requirement.REQUIRED)
                 .map(Offer::repository)
                 .toList();
+        DraftComparison.leaveOutUnaware(request.goal(), drafts, required);
+        DraftComparison.sortBestFirst(drafts);
+        DraftComparison.requireNoneParallel(request.goal(), drafts);
         if (!required.isEmpty()
                 && !drafts.isEmpty()
                 && drafts.stream()

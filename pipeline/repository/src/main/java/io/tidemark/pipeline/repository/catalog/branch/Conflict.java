@@ -25,15 +25,25 @@ public record Conflict(@Nullable BranchName stored, BranchName refused, boolean 
 
     /** Returns the first segment that differs. If the history files differ, that is the timeline's segment 0. */
     public WalSegmentName first() {
-        return WalSegmentName.isName(refused.file())
-                ? WalSegmentName.parse(refused.file())
-                : new WalSegmentName(timeline(), 0, 0);
+        return first(refused.file());
+    }
+
+    private static WalSegmentName first(String file) {
+        return WalSegmentName.isName(file)
+                ? WalSegmentName.parse(file)
+                : new WalSegmentName(TimelineId.parse(file.substring(0, file.indexOf('.'))), 0, 0);
     }
 
     /** Whether a backup may belong to only one of the two branches. */
     public boolean disputes(Header backup) {
-        return backup.timeline().equals(timeline())
-                && backup.stop().lsn().isAfter(first().start(backup.cluster().segmentSize()));
+        return disputes(refused.file(), backup);
+    }
+
+    /** Does the same for branches that differ from this segment or history file on. */
+    public static boolean disputes(String file, Header backup) {
+        WalSegmentName first = first(file);
+        return backup.timeline().equals(first.timeline())
+                && backup.stop().lsn().isAfter(first.start(backup.cluster().segmentSize()));
     }
 
     /** Returns what a person has to do. */

@@ -77,7 +77,10 @@ public record TimelineMarks(Map<TimelineId, Mark> last, Map<TimelineId, KeptBran
 
     /** If the last decision cannot be read, the conflict is open again. */
     private static Mono<TimelineMarks> readBranch(SealedObjects objects, TimelineMark name) {
-        return SmallDocuments.read(objects, name.objectName(), line -> KeptBranch.parse(name.number(), line))
+        return objects.facts(name.objectName())
+                .map(facts -> facts.text("written").map(UtcTime::parse).orElse(Instant.MAX))
+                .flatMap(written -> SmallDocuments.read(
+                        objects, name.objectName(), line -> KeptBranch.parse(name.number(), written, line)))
                 .onErrorComplete(Unreadable::isAboutOneObject)
                 .map(kept -> new TimelineMarks(Map.of(), Map.of(name.timeline(), kept)));
     }

@@ -5,7 +5,10 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.repository.catalog.branch.Conflict;
+import io.tidemark.pipeline.repository.catalog.branch.KeptBranch;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
+import io.tidemark.pipeline.repository.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.layout.CatalogName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +39,7 @@ public final class Branches {
 
     private final Timelines timelines;
     private final List<Conflict> open;
+    private final Predicate<Header> isUnplaced;
     private final SortedMap<WalSegmentName, ReplayStops.Stop> stops;
     /** Where the stored segments change from the other server to the promoted one. */
     private final Map<WalSegmentName, Conflict> bridged = new HashMap<>();
@@ -43,12 +48,14 @@ public final class Branches {
     Branches(
             Timelines timelines,
             List<Conflict> conflicts,
-            List<CatalogName.Rival> rivals,
+            Inventory system,
             SortedMap<WalSegmentName, ReplayStops.Stop> found) {
         this.timelines = timelines;
+        this.isUnplaced = backup -> isUnplaced(backup, system, system.marks(), List.of());
         this.open = conflicts.stream().filter(one -> isOpen(one, timelines)).toList();
         this.stops = found;
-        Set<String> twice = rivals.stream().map(CatalogName.Rival::file).collect(Collectors.toSet());
+        Set<String> twice =
+                system.rivalFiles().stream().map(CatalogName.Rival::file).collect(Collectors.toSet());
         for (Conflict conflict : conflicts) {
             if (open.contains(conflict)) {
                 stops.keySet().removeIf(one -> isIn(conflict, one));
@@ -87,9 +94,10 @@ public final class Branches {
                 .map(CatalogName.Rival::file)
                 .filter(WalSegmentName::isName)
                 .map(WalSegmentName::parse)
-                .filter(one -> one.fits(size)
-                        && one.end(size).isAfter(from)
-                        && path.segmentAt(one.start(size), size).equals(one))
+                .filter(one -> one.timeline().equals(path.timeline())
+                        || one.fits(size)
+                                && one.end(size).isAfter(from)
+                                && path.segmentAt(one.start(size), size).equals(one))
                 .map(WalSegmentName::timeline)
                 .collect(Collectors.toSet());
         return twice.isEmpty()
@@ -97,6 +105,20 @@ public final class Branches {
                 : system.conflicts(system.marks()).stream()
                         .filter(one -> twice.contains(one.timeline()))
                         .findFirst();
+    }
+
+    /**
+     * Whether a backup lies after a conflict of which this repository has no conflicting WAL. Such a repository may have got each segment and each
+     * backup from another one of the servers, and cannot tell which branch the backup is on.
+     *
+     * @param named the branches that a user has asked for
+     */
+    public static boolean isUnplaced(Header backup, Inventory system, TimelineMarks decisions, List<BranchName> named) {
+        KeptBranch kept = decisions.branches().get(backup.timeline());
+        return (kept != null && kept.disputes(backup)
+                        || named.stream().anyMatch(one -> Conflict.disputes(one.file(), backup)))
+                && system.rivalFiles().stream()
+                        .noneMatch(rival -> rival.timeline().equals(backup.timeline()));
     }
 
     public List<Conflict> open() {
@@ -117,7 +139,8 @@ public final class Branches {
 
     /** Whether a backup may belong to another server than production. */
     public boolean disputes(Header backup) {
-        return open.stream().anyMatch(one -> one.disputes(backup))
+        return isUnplaced.test(backup)
+                || open.stream().anyMatch(one -> one.disputes(backup))
                 || bridged.entrySet().stream()
                         .anyMatch(one -> one.getValue().disputes(backup)
                                 && !backup.stop().lsn().isAfter(one.getKey().start(timelines.size())));

@@ -156,7 +156,7 @@ public final class WalView {
     /** Returns what conflicting WAL and the stops that were found so far mean on these timelines. */
     public Branches branches(Timelines timelines) {
         conflicts = conflicts == null ? system.conflicts(system.marks()) : conflicts;
-        return new Branches(timelines, conflicts, system.rivalFiles(), stops.known());
+        return new Branches(timelines, conflicts, system, stops.known());
     }
 
     /** Returns a model without what is corrupt, in doubt, or known to end replay. Only such a model proves that something can be restored. */
