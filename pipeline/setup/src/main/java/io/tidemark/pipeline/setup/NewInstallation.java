@@ -17,10 +17,11 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
 import io.tidemark.pipeline.repository.stage.NewFile;
+import io.tidemark.pipeline.setup.keys.KeyFiles;
+import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
@@ -185,25 +186,13 @@ public final class NewInstallation {
         return new EffectiveConfiguration.Text(file.toString(), HEADING + draft.yaml());
     }
 
-    /** Makes a directory that only this user can read, unless it exists. */
-    public static void makeDirectory(Path directory) {
-        try {
-            if (!Files.isDirectory(directory)) {
-                Files.createDirectories(
-                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            }
-        } catch (IOException e) {
-            throw new StoreFailed("cannot make " + directory + ": " + SystemWords.of(e), e);
-        }
-    }
-
     /** @param privateRecoveryKey null if the public recovery key exists already */
     public void makeKeys(@Nullable Path privateRecoveryKey, SecureRandom random, Scheduler files) {
         try {
             keys.writeCredentials();
             KeyFiles.createKeyIfMissing(repositoryKey(), random);
             if (privateRecoveryKey != null) {
-                makeDirectory(requireNonNull(privateRecoveryKey.getParent()));
+                WritablePlace.makeDirectory(requireNonNull(privateRecoveryKey.getParent()));
                 Path made = await(new RecoveryKeyPair(random, files).make(privateRecoveryKey, null))
                         .publicFile();
                 RecoveryKeyPlace.record(publicRecoveryKey(), privateRecoveryKey);

@@ -21,7 +21,7 @@ import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.NewInstallation;
 import io.tidemark.pipeline.setup.RepositoryAddress;
 import io.tidemark.pipeline.setup.ServerChoice;
-import io.tidemark.pipeline.setup.WritablePlace;
+import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

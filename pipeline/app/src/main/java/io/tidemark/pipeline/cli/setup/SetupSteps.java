@@ -43,8 +43,8 @@ import io.tidemark.pipeline.setup.ChangedConfiguration;
 import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.NewInstallation;
 import io.tidemark.pipeline.setup.PatroniSettings;
-import io.tidemark.pipeline.setup.WritablePlace;
 import io.tidemark.pipeline.setup.adoption.ArchiverRetry;
+import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -280,7 +280,7 @@ final class SetupSteps {
     InitReport makeRepository(InitAdmission.Mode mode, Initialise.RecoveryKey recoveryKey) {
         InitOperation init = new InitOperation(context.site(), cluster);
         init.requirePlaces();
-        repositoryDirectories().forEach(NewInstallation::makeDirectory);
+        repositoryDirectories().forEach(WritablePlace::makeDirectory);
         InitReport made = init.run(mode, recoveryKey, () -> {});
         InitCommand.warnOfLifecycle(context, init);
         return made;

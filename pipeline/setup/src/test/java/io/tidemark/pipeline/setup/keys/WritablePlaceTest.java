@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.setup;
+package io.tidemark.pipeline.setup.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

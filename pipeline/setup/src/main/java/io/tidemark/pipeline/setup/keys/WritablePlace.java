@@ -1,13 +1,17 @@
-package io.tidemark.pipeline.setup;
+package io.tidemark.pipeline.setup.keys;
 
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.Installation;
 import io.tidemark.pipeline.base.host.ShellWord;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Checks that {@code setup} may write into a directory, and says how to get one. Blocks. */
 public final class WritablePlace {
@@ -29,6 +33,18 @@ public final class WritablePlace {
             throw new RefusedForSafety(
                     key + " exists, and a recovery key is never overwritten",
                     "name another file with --recovery-key. To use that key, copy its public key to " + publicKey);
+        }
+    }
+
+    /** Makes a directory that only this user can read, unless it exists. */
+    public static void makeDirectory(Path directory) {
+        try {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            }
+        } catch (IOException e) {
+            throw new StoreFailed("cannot make " + directory + ": " + SystemWords.of(e), e);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.setup;
+package io.tidemark.pipeline.setup.keys;
 
 import static java.util.Objects.requireNonNull;
 
@@ -68,7 +68,7 @@ public final class KeyFiles {
     }
 
     public void writeCredentials() throws IOException {
-        NewInstallation.makeDirectory(requireNonNull(configuration.getParent()));
+        WritablePlace.makeDirectory(requireNonNull(configuration.getParent()));
         for (Map.Entry<Path, String> credential : credentials.entrySet()) {
             // No configuration names these files yet. An earlier run may have failed with a mistyped key.
             Files.deleteIfExists(credential.getKey());
