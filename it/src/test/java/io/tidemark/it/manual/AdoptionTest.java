@@ -13,6 +13,7 @@ import io.tidemark.pipeline.tools.scratch.PostgresServer;
 import io.tidemark.pipeline.tools.scratch.Programs;
 import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -62,7 +65,7 @@ final class AdoptionTest {
                             "all commits wait until");
             assertThat(onNewHost(0, "keys", "status"))
                     .containsPattern("generation  1  for other keys.*\n +recipient ")
-                    .contains("generation  3  2 keys");
+                    .contains("generation  2  2 keys");
             assertThat(cluster.product()
                             .withConfiguration(etc.resolve("tidemark.yaml"))
                             .run("check", "--dry-run")
@@ -194,6 +197,72 @@ final class AdoptionTest {
             assertThat(sheet).contains("--set repository.second.directory=");
             assertThat(sheet.contains("Keep copies of these files")).isEqualTo(cluster.isEncrypted());
         }
+    }
+
+    @Test
+    void keysThatWereRemovedOrLost_readNothingThatIsStoredLater() throws Exception {
+        try (cluster) {
+            cluster.run(
+                    "keys",
+                    "recovery-key",
+                    "--out",
+                    safe.resolve("recovery.key").toString());
+            Path removed = cluster.newFile("removed.key", "6b".repeat(32).getBytes(StandardCharsets.US_ASCII));
+            String keys = """
+                    keys:
+                      provider: { box: { file: %1$s/box.key }, removed: { file: %2$s } }
+                      recipients: [ { provider: box }, { provider: removed }, { recovery: %3$s/recovery.key.pub } ]
+                    daemon: { start: never }
+                    """.formatted(cluster.directory(), removed, safe);
+            cluster.withKeys(keys).initRepositories();
+            PostgresServer lost = cluster.newServerWith(ledger);
+            assertThat(readsAll(removed)).isTrue();
+            cluster.withKeys(keys.replace("{ provider: removed }, ", "")).run("keys", "recipients", "--apply");
+            try (Connection session = lost.connect()) {
+                ledger.write(session, 3);
+                Cluster.archiveEverything(session);
+            }
+            cluster.destroy(lost);
+            Path stolen = Files.move(cluster.directory().resolve("box.key"), safe.resolve("stolen.key"));
+            SoftAssertions all = new SoftAssertions();
+            all.assertThat(readsAll(removed)).as("the removed key").isFalse();
+            all.assertThat(readsAll(stolen)).as("the lost key, before").isTrue();
+            cluster.loseState();
+
+            restore(
+                    0,
+                    bySheet(
+                            "first",
+                            "recovery.key",
+                            "--same-cluster",
+                            "--trust-saved=yes",
+                            "--to=" + cluster.newDirectory("new")));
+            PostgresServer server = cluster.serverOn("new");
+            server.start();
+            try (Connection session = server.connect()) {
+                Cluster.awaitPromotion(session);
+            }
+            adopt(0, server, "--yes", "--trust-saved=yes");
+
+            all.assertThat(readsAll(stolen)).as("the lost key").isFalse();
+            all.assertThat(readsAll(removed))
+                    .as("the removed key, after the adoption")
+                    .isFalse();
+            all.assertThat(Files.readString(etc.resolve("tidemark.yaml"))).doesNotContain("provider: removed");
+            all.assertAll();
+        }
+    }
+
+    /** Returns whether a key file alone decrypts all that the first repository has. */
+    private boolean readsAll(Path key) {
+        return withoutConfiguration()
+                .run(
+                        "verify",
+                        "--set=cluster.prod.root=" + cluster.root(),
+                        "--set=repository.first.directory=" + cluster.repository("first"),
+                        "--set=keys.provider.thief.file=" + key,
+                        "--set=keys.memory=" + cluster.newDirectory("memory-" + UUID.randomUUID()))
+                .succeeded();
     }
 
     private void refuseAnotherRoot(List<String> words) throws IOException {

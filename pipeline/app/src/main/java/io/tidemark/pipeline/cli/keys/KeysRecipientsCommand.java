@@ -36,7 +36,7 @@ final class KeysRecipientsCommand implements Verb {
     @Option(
             names = "--apply",
             description =
-                    "Make a new generation with the same keys, which only the recipients in keys.recipients can decrypt.")
+                    "Make a new generation that only the recipients in keys.recipients can decrypt. If one is removed, this also rotates.")
     boolean apply;
 
     @Option(

@@ -42,15 +42,10 @@ final class RotationText {
         for (RotationReport.Behind behind : report.behind()) {
             out.println("repository \"" + behind.repository() + "\" was not updated: " + Printable.of(behind.why()));
         }
-        switch (report.outcome()) {
-            case ROTATED, COMPLETED ->
-                out.println(
-                        "a retired key still decrypts older backups and WAL: after a compromise this is not enough");
-            case READDRESSED ->
-                out.println(
-                        "former recipients can decrypt the older generations until `tidemark keys prune`, and keep any keys that they"
-                                + " have copied: `tidemark keys rotate` makes a new key for new backups and WAL");
-            case UNCHANGED -> {}
+        if (report.outcome() == RotationReport.Outcome.ROTATED
+                || report.outcome() == RotationReport.Outcome.COMPLETED) {
+            out.println("a retired key still decrypts older backups and WAL: after a compromise this is not enough");
+            out.println("a removed recipient can decrypt the older generations until `tidemark keys prune`");
         }
     }
 

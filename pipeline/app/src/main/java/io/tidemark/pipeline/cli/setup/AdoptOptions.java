@@ -33,7 +33,7 @@ final class AdoptOptions {
     @Option(
             names = "--rotate-keys",
             description =
-                    "With --adopt: the lost host's key file no longer decrypts what is stored from now on. Its access to a key server still does, until you revoke it.")
+                    "With --adopt: make a new encryption key even if no recipient is removed. If one is, such as the lost key file, the adoption always does.")
     boolean rotateKeys;
 
     void requireFitting() {

@@ -19,6 +19,7 @@ import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.maintenance.init.InitOperation;
+import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import io.tidemark.pipeline.restore.filling.FillingOperation;
 import io.tidemark.pipeline.restore.saved.OfferedSettings;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -81,10 +82,8 @@ final class Adoption {
         SetupSteps.line(
                 context,
                 "old key",
-                options.rotateKeys
-                        ? "a key that this host does not keep will not decrypt what is stored from now on"
-                                + ". If this host keeps a key at a key server, the lost host's certificate or token still gets it: revoke that, and rotate to a new key"
-                        : "the lost host's key will decrypt new backups too. For a key file, --rotate-keys prevents that, and so does a later `tidemark keys rotate`");
+                "a key that this host does not keep will not decrypt what is stored from now on"
+                        + ". If this host keeps a key at a key server, the lost host's certificate or token still gets it: revoke that");
         if (answers == Answers.DRY_RUN) {
             return ExitCode.DONE;
         }
@@ -239,19 +238,24 @@ final class Adoption {
     private void admitThisHost(AdoptedInstallation installation) {
         CommandContext opening = with(installation, found.opening());
         HostAdmission admission = new HostAdmission(opening);
+        from.recipients().requireNoneRemoved(opening.site());
         boolean isRecipient = admission.isRecipient();
         if (!isRecipient) {
             goOnWithout(admission.losingAccess(installation.ownProvider().orElse(null), leftOut));
         }
         LostParts.replaceRepositories(new InitOperation(opening.site(), opening.cluster()));
+        boolean hasRotated = false;
         if (!isRecipient) {
+            RotationReport report = admission.admit();
+            hasRotated = report.outcome() == RotationReport.Outcome.ROTATED;
             SetupSteps.line(
                     context,
                     "keyset",
-                    "generation " + admission.admit()
-                            + " is for this host's keys. Other nodes of the cluster need copies of them");
+                    "generation " + report.generation() + " is for this host's keys"
+                            + (hasRotated ? ", and has a new key for all that is stored from now on" : "")
+                            + ". Other nodes of the cluster need this host's configuration and key files");
         }
-        if (options.rotateKeys) {
+        if (options.rotateKeys && !hasRotated) {
             SetupSteps.line(
                     context,
                     "keyset",

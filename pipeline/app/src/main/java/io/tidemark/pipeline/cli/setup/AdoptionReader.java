@@ -3,13 +3,15 @@ package io.tidemark.pipeline.cli.setup;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
-import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.keys.GenerationRecord;
+import io.tidemark.pipeline.keys.RecipientKey;
+import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.restore.saved.NewestSettings;
 import io.tidemark.pipeline.restore.saved.OfferedSettings;
@@ -17,9 +19,12 @@ import io.tidemark.pipeline.restore.saved.RestoredServer;
 import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.ServerChoice;
 import io.tidemark.pipeline.setup.adoption.AdoptionSources;
+import io.tidemark.pipeline.setup.adoption.KnownRecipients;
 import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,8 +90,9 @@ final class AdoptionReader {
                         newest.settings(),
                         newest.format(),
                         reading.site().keys().publicHalfOfRecoveryKey().orElse(null),
-                        recoveryIds(reading, cluster),
-                        context.site().engine().environment()),
+                        recipients(reading, cluster),
+                        context.site().engine().environment(),
+                        context.files()),
                 newest,
                 opening);
     }
@@ -153,12 +159,18 @@ final class AdoptionReader {
                         && saved.getValue().equals(provider));
     }
 
-    private static List<String> recoveryIds(CommandContext reading, ClusterSettings cluster) {
-        return new KeysOperation(reading.site(), cluster)
-                .status().stream()
-                        .flatMap(status -> status.recipients().stream())
-                        .filter(RecoveryRecipient.class::isInstance)
-                        .map(recipient -> ((RecoveryRecipient) recipient).id())
-                        .toList();
+    /** Reads the repository that has the newest generation. */
+    private static KnownRecipients recipients(CommandContext reading, ClusterSettings cluster) {
+        KeysetStatus newest = Collections.max(
+                new KeysOperation(reading.site(), cluster).status(), Comparator.comparingInt(KeysetStatus::used));
+        RepositorySettings settings =
+                reading.configuration().repositories(List.of(newest.name())).get(0);
+        try (Repository repository = await(reading.site().open(cluster, settings))) {
+            return new KnownRecipients(
+                    newest.recipients().stream().map(RecipientKey::of).toList(),
+                    GenerationRecord.all(repository, reading.site().keysets(cluster), unreadable -> {}).stream()
+                            .flatMap(generation -> generation.recipients().stream())
+                            .toList());
+        }
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the keys of a new host recipients of the keyset. A new generation can be encrypted only for keys that this host has, so the
- * other recipients are left with the older generations. Those have the same keys until the next rotation.
+ * other recipients are left with the older generations. Those lack the key for what is stored from then on.
  */
 record HostAdmission(CommandContext context) {
     /** Returns why each provider of a recipient does not give its key, by the name of its settings. */
@@ -98,11 +98,9 @@ record HostAdmission(CommandContext context) {
         return losing;
     }
 
-    /** Makes a generation for the configured recipients, and returns its number. */
-    int admit() {
-        return new KeysOperation(context.site(), context.cluster())
-                .changeRecipients(Initialise.RecoveryKey.WAIVED)
-                .generation();
+    /** Makes a generation for the configured recipients, with a new key if another one is removed. */
+    RotationReport admit() {
+        return new KeysOperation(context.site(), context.cluster()).changeRecipients(Initialise.RecoveryKey.WAIVED);
     }
 
     /** Adds a key that only the configured recipients get, and returns the number of its generation. */

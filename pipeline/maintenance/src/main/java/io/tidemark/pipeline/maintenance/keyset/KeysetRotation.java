@@ -59,17 +59,17 @@ public final class KeysetRotation {
     }
 
     /**
-     * Makes the same keys available to the configured recipients, and to nobody else. If that is so already, no generation is
-     * made. Otherwise like {@link #run}.
+     * Makes the keys available to the configured recipients, and to nobody else. If that is so already, no generation is made.
+     * If a recipient is removed, there is a new key too, because that recipient has all the others. Otherwise like {@link #run}.
      */
     public RotationReport changeRecipients(List<KeyRoot> roots, Initialise.RecoveryKey recoveryKey) {
-        return make(roots, Keys.THE_SAME, recoveryKey);
+        return make(roots, Keys.THE_SAME_UNLESS_SOMEBODY_LEAVES, recoveryKey);
     }
 
     /** Which keys the new generation contains. */
     private enum Keys {
         ONE_MORE,
-        THE_SAME
+        THE_SAME_UNLESS_SOMEBODY_LEAVES
     }
 
     private RotationReport make(List<KeyRoot> roots, Keys keys, Initialise.RecoveryKey recoveryKey) {
@@ -85,7 +85,7 @@ public final class KeysetRotation {
                 Generation there = opened.generation();
                 Spread spread = spread(deciding, marker, others, there.number());
                 // An earlier, interrupted run may have made what this one should make, or nothing has to change.
-                if (keys == Keys.ONE_MORE ? attempt == 1 && spread.copied() > 0 : hasConfiguredRecipients(there)) {
+                if ((keys != Keys.ONE_MORE || attempt == 1 && spread.copied() > 0) && hasConfiguredRecipients(there)) {
                     return report(
                             spread.copied() > 0 ? Outcome.COMPLETED : Outcome.UNCHANGED,
                             there,
@@ -96,14 +96,15 @@ public final class KeysetRotation {
                 // This fails if this node has already used a higher generation here: the repository was then rolled
                 // back.
                 opened.sealing();
-                try (SealingKeyset keyset = keys == Keys.ONE_MORE
+                boolean rotates = keys == Keys.ONE_MORE || losesRecipient(there);
+                try (SealingKeyset keyset = rotates
                         ? opened.keyset().withNewPrimary()
                         : SealingKeyset.parse(opened.keyset().json())) {
                     Generation made = maker.make(keyset, marker.cluster(), free(deciding, others, there.number()));
                     if (await(GenerationStore.put(deciding.store(), made.number(), made.toJson()))
                             != GenerationStore.Outcome.TAKEN) {
                         return report(
-                                keys == Keys.ONE_MORE ? Outcome.ROTATED : Outcome.READDRESSED,
+                                rotates ? Outcome.ROTATED : Outcome.READDRESSED,
                                 made,
                                 keyset,
                                 spread(deciding, marker, others, made.number()));
@@ -112,6 +113,13 @@ public final class KeysetRotation {
             }
         }
         throw new Busy("other rotations of this cluster won " + MOST_ATTEMPTS + " times in a row");
+    }
+
+    private boolean losesRecipient(Generation generation) {
+        return generation.recipients().stream()
+                .anyMatch(recipient -> maker.recipients().stream()
+                        .noneMatch(choice ->
+                                await(choice.standing(List.of(recipient))) == RecipientChoice.Standing.RECIPIENT));
     }
 
     private boolean hasConfiguredRecipients(Generation generation) {

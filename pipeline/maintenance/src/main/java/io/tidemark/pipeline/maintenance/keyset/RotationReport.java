@@ -26,7 +26,7 @@ public record RotationReport(
     /** What the command did. */
     public enum Outcome {
         ROTATED,
-        /** The keys are the same, but other recipients can open them. */
+        /** The keys are the same, but further recipients can open them. */
         READDRESSED,
         /** Nothing: the configured recipients can open the keyset, and nobody else can. */
         UNCHANGED,

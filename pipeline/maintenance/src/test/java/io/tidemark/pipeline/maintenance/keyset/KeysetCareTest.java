@@ -4,7 +4,9 @@ import static io.tidemark.pipeline.keys.Await.one;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
+import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
@@ -52,6 +54,8 @@ class KeysetCareTest {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final StoreException DOWN = new StoreUnavailable("timed out", null);
 
+    private final RecoveryPublicKey recovery =
+            RecoveryPrivateKey.generate(RANDOM).publicKey();
     private final TestKey key = new TestKey("box", 1);
     private final MemoryStore first = new MemoryStore("/a/prod");
     private final MemoryStore second = new MemoryStore("/b/prod");
@@ -192,7 +196,7 @@ class KeysetCareTest {
     }
 
     @Test
-    void recipients_changed_openTheSameKeysInANewGeneration_andTheOthersDoNot() {
+    void recipients_oneRemoved_getANewKey_whichTheRemovedOneLacks() {
         TestKey other = new TestKey("other", 2);
         long before = open(first).sealing().id();
         access = openedBy(key, other);
@@ -200,15 +204,29 @@ class KeysetCareTest {
 
         RotationReport report = change.changeRecipients(roots(first, second), RecoveryKey.WAIVED);
 
-        assertThat(report.outcome()).isEqualTo(RotationReport.Outcome.READDRESSED);
+        assertThat(report.outcome()).isEqualTo(RotationReport.Outcome.ROTATED);
         assertThat(report.generation()).isEqualTo(2);
         assertThat(first.content("keys/00000002.json")).isEqualTo(second.content("keys/00000002.json"));
         access = openedBy(key);
         assertThat(open(first).generation().number()).isEqualTo(1);
         access = openedBy(other);
         assertThat(open(second).generation().number()).isEqualTo(2);
-        assertThat(open(second).sealing().id()).isEqualTo(before);
-        assertThat(open(second).keyset().newestFirst()).hasSize(1);
+        assertThat(open(second).sealing().id()).isNotEqualTo(before);
+        assertThat(open(second).keyset().newestFirst()).hasSize(2);
+    }
+
+    @Test
+    void rotation_thatCompletesAnEarlierOne_stillRemovesARecipient() {
+        TestKey other = new TestKey("other", 2);
+        access = openedBy(key, other);
+        addressing(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM))
+                .run(roots(first, FaultyStore.of(second, Fault.put().fails(DOWN))), RecoveryKey.WAIVED);
+
+        RotationReport report = addressing(new RecipientChoice.OfFile(other, KeyReference.ONLY, RANDOM))
+                .run(roots(first, second), RecoveryKey.WAIVED);
+
+        assertThat(report.outcome()).isEqualTo(RotationReport.Outcome.ROTATED);
+        assertThat(report.recipients()).extracting(Recipient::name).containsExactly("other");
     }
 
     @Test
@@ -337,8 +355,7 @@ class KeysetCareTest {
         return new GenerationMaker(
                 List.of(
                         new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM),
-                        new RecipientChoice.OfRecovery(
-                                "recovery", RecoveryPrivateKey.generate(RANDOM).publicKey())),
+                        new RecipientChoice.OfRecovery("recovery", recovery)),
                 CLOCK);
     }
 

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.base.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.RecipientKey;
 import io.tidemark.pipeline.repository.stage.NewFile;
 import io.tidemark.pipeline.restore.saved.OfferedSettings;
 import io.tidemark.pipeline.setup.ChangedConfiguration;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,21 +153,26 @@ public final class AdoptedInstallation {
     private void chooseRecipients(List<RecoveryPublicKey> otherRecoveryKeys) {
         Map<String, String> saved = new HashMap<>(from.saved().values());
         saved.entrySet().removeIf(one -> !OfferedSettings.isValid(one.getKey(), one.getValue()));
-        List<Map<String, String>> recipients = new ArrayList<>();
+        List<Map<String, String>> savedOnes = new ArrayList<>();
         for (int i = 0; hasAnyOf(saved.keySet(), RECIPIENTS + "." + i); i++) {
             String prefix = RECIPIENTS + "." + i + ".";
-            String provider = saved.get(prefix + "provider");
-            String group = "keys.provider." + provider;
-            if (ownProvider == null && !hasAnyOf(settings.keySet(), group) && isLost(saved.get(group + ".file"))) {
-                recipients.add(newKeyFile(requireNonNull(provider)));
-            } else if (provider != null && has(group)) {
-                Map<String, String> recipient = new LinkedHashMap<>();
-                for (String field : List.of("provider", "key", "how")) {
-                    Optional.ofNullable(saved.get(prefix + field)).ifPresent(value -> recipient.put(field, value));
-                }
-                recipients.add(recipient);
+            Map<String, String> recipient = new LinkedHashMap<>();
+            for (String field : List.of("provider", "key")) {
+                Optional.ofNullable(saved.get(prefix + field)).ifPresent(value -> recipient.put(field, value));
+            }
+            if (recipient.containsKey("provider")) {
+                savedOnes.add(recipient);
             }
         }
+        List<Map<String, String>> recipients = new ArrayList<>();
+        savedOnes.forEach(one -> inFile(one, saved).ifPresent(recipients::add));
+        from.recipients().atServers().forEach(key -> atServer(key, savedOnes).ifPresent(recipients::add));
+        // The provider of a removed recipient must not be needed on this host.
+        savedOnes.stream()
+                .map(one -> one.get("provider"))
+                .filter(provider -> recipients.stream().noneMatch(kept -> provider.equals(kept.get("provider"))))
+                .filter(provider -> !standsInForPgTde(provider))
+                .forEach(provider -> sensitive.keySet().removeIf(key -> isIn(key, "keys.provider." + provider)));
         if (recipients.isEmpty()) {
             recipients.add(newKeyFile("box"));
         }
@@ -179,17 +186,65 @@ public final class AdoptedInstallation {
         }
     }
 
-    /** A key at the place for a new one is that of an interrupted run, or the user has brought it back. */
-    private boolean isLost(@Nullable String keyFile) {
-        return keyFile != null
-                && (!Files.exists(Path.of(keyFile)) || files.repositoryKey().equals(Path.of(keyFile)));
+    private boolean standsInForPgTde(String provider) {
+        return harmless.entrySet().stream()
+                .anyMatch(one -> isIn(one.getKey(), own + "tde.providers")
+                        && one.getValue().equals(provider));
+    }
+
+    /** Returns what becomes of a saved recipient whose key was in a file: it stays, a new key takes its place, or it was removed since. */
+    private Optional<Map<String, String>> inFile(Map<String, String> recipient, Map<String, String> saved) {
+        String provider = requireNonNull(recipient.get("provider"));
+        String group = "keys.provider." + provider;
+        boolean isGiven = hasAnyOf(settings.keySet(), group);
+        String file = (isGiven ? settings : saved).get(group + ".file");
+        if (file == null) {
+            return Optional.empty();
+        }
+        boolean isCurrent = KnownRecipients.checkValue(Path.of(file), recipient.get("key"), from.files())
+                .filter(from.recipients()::has)
+                .isPresent();
+        boolean isNamed =
+                from.recipients().files().stream().anyMatch(key -> key.name().equals(provider));
+        // A key at the place for a new one is that of an interrupted run, or the user has brought it back.
+        boolean isLost = !isCurrent || files.repositoryKey().equals(Path.of(file));
+        if (ownProvider == null && !isGiven && isLost && (isNamed || isCurrent)) {
+            return Optional.of(newKeyFile(provider));
+        }
+        return Optional.of(recipient).filter(any -> has(group) && (isCurrent || isGiven && isNamed));
+    }
+
+    /** Returns the settings for a recipient of the keyset, if its server is known. The provider may have been renamed. */
+    private Optional<Map<String, String>> atServer(RecipientKey key, List<Map<String, String>> saved) {
+        return Stream.concat(
+                        Stream.of(key.provider()),
+                        saved.stream()
+                                .filter(one -> key.name().equals(one.get("key")))
+                                .map(one -> one.get("provider")))
+                .filter(provider -> has("keys.provider." + provider + "." + key.kind()))
+                .findFirst()
+                .map(provider -> {
+                    Map<String, String> recipient = new LinkedHashMap<>(Map.of("provider", provider));
+                    recipient.put("key", key.name());
+                    if (key.check() == null) {
+                        recipient.put("how", "encrypt");
+                    }
+                    return recipient;
+                });
     }
 
     private Map<String, String> newKeyFile(String provider) {
         ownProvider = provider;
         sensitive.keySet().removeIf(key -> isIn(key, "keys.provider." + provider));
-        settings.putIfAbsent(
-                "keys.provider." + provider + ".file", files.repositoryKey().toString());
+        Path file = files.repositoryKey();
+        for (int i = 2;
+                KnownRecipients.checkValue(file, null, from.files())
+                        .filter(from.recipients()::wasRemoved)
+                        .isPresent();
+                i++) {
+            file = file.resolveSibling("box-" + i + ".key");
+        }
+        settings.putIfAbsent("keys.provider." + provider + ".file", file.toString());
         return Map.of("provider", provider);
     }
 

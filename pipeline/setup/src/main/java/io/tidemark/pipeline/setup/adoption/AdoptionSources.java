@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Everything that an adoption makes a configuration from.
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param typed the settings from the recovery sheet, and those of {@code --set}
  * @param backupFormat that of the newest backup
  * @param recoveryKey the public half of the key that the user has brought; null if a repository key opens the repository
- * @param recoveryIds the recovery keys that can decrypt the keyset now
+ * @param recipients who can decrypt the keyset now, and who could
  */
 public record AdoptionSources(
         Path file,
@@ -28,8 +29,9 @@ public record AdoptionSources(
         SavedSettings saved,
         int backupFormat,
         @Nullable RecoveryPublicKey recoveryKey,
-        List<String> recoveryIds,
-        Map<String, String> environment) {
+        KnownRecipients recipients,
+        Map<String, String> environment,
+        Scheduler files) {
     /** Whether the file is that of a host that archives, and not one that was written only for a restore. */
     public boolean keepsFile() {
         return !present.configuration().keys().recipients().isEmpty();
@@ -38,7 +40,7 @@ public record AdoptionSources(
     /** Returns the public keys of the recovery recipients that only the saved settings know. */
     public List<RecoveryPublicKey> otherRecoveryKeys() {
         return saved.recoveryKeys().stream()
-                .filter(key -> !keepsFile() && !key.equals(recoveryKey) && recoveryIds.contains(key.id()))
+                .filter(key -> !keepsFile() && !key.equals(recoveryKey) && recipients.has(key.id()))
                 .distinct()
                 .toList();
     }

@@ -6,20 +6,25 @@ import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.keys.RecipientKey;
 import io.tidemark.pipeline.repository.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.restore.saved.RestoredServer;
 import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.adoption.AdoptedInstallation.Trust;
+import io.tidemark.pipeline.setup.keys.KeyFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.scheduler.Schedulers;
 
 final class AdoptedInstallationTest {
     private static final List<String> SHEET = List.of(
@@ -37,6 +42,8 @@ final class AdoptedInstallationTest {
     private final RecoveryPublicKey brought = newKey();
     private final RecoveryPublicKey other = newKey();
     private String present = "";
+    private List<RecipientKey> daily = List.of(new RecipientKey("file", "daily", null, null, "0123456789"));
+    private List<RecipientKey> removed = List.of();
 
     @TempDir
     private Path etc;
@@ -63,10 +70,22 @@ final class AdoptedInstallationTest {
                         new SavedSettings(RestoredServer.byKey(saved), List.of(), List.of(brought, other, newKey())),
                         2,
                         brought,
-                        List.of(brought.id(), other.id()),
-                        Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "hunter2")),
+                        known(),
+                        Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "hunter2"),
+                        Schedulers.immediate()),
                 trust,
                 Set.of(leftOut));
+    }
+
+    private KnownRecipients known() {
+        List<RecipientKey> current = new ArrayList<>(daily);
+        Stream.of(brought, other)
+                .forEach(key -> current.add(new RecipientKey("recovery", "recovery", null, key.id(), null)));
+        return new KnownRecipients(current, removed);
+    }
+
+    private static RecipientKey atKms(String provider, String key) {
+        return new RecipientKey("kmip", key, provider, "1", "9876543210");
     }
 
     private Map<String, String> settings(AdoptedInstallation installation) {
@@ -146,6 +165,7 @@ final class AdoptedInstallationTest {
 
     @Test
     void repositoryKeyAtAKms_staysThere_unlessTheKmsIsLeftOut() {
+        daily = List.of(atKms("kms", "tidemark"));
         AdoptedInstallation kept = adopting(Trust.YES, KMS);
 
         assertThat(settings(kept)).containsAllEntriesOf(RestoredServer.byKey(KMS));
@@ -156,6 +176,29 @@ final class AdoptedInstallationTest {
             assertThat(without.text().content()).doesNotContain("kms");
             assertThat(settings(without)).containsEntry("keys.recipients.0.provider", "box");
         }
+    }
+
+    @Test
+    void keyAtAKms_thatWasReplacedAfterTheLastBackup_isTakenFromTheKeyset() {
+        daily = List.of(atKms("kms", "newer"));
+
+        assertThat(settings(adopting(Trust.YES, KMS))).containsEntry("keys.recipients.0.key", "newer");
+    }
+
+    @Test
+    void keyFile_thatWasReplacedAfterTheLastBackup_isNotTakenAgain() throws IOException {
+        Path old = etc.resolve("box.key");
+        KeyFiles.createKeyIfMissing(old, new SecureRandom());
+        removed = List.of(new RecipientKey(
+                "file",
+                "daily",
+                null,
+                null,
+                KnownRecipients.checkValue(old, null, Schedulers.immediate()).orElseThrow()));
+
+        assertThat(adopting(Trust.YES, List.of("keys.provider.daily.file=" + old, "keys.recipients.0.provider=daily"))
+                        .repositoryKey())
+                .contains(etc.resolve("box-2.key"));
     }
 
     @Test
