@@ -69,7 +69,7 @@ final class ContainersTest {
         awaitAnswer(psql, "SELECT 1", "1");
         host.succeed(psql + TestHost.quoted(TABLE));
         host.succeed(
-                "docker exec -u 999 db tidemark setup --repository /backup --yes --set backup.checkpoint=fast && docker restart db");
+                "docker exec -u 999 db tidemark setup --repository /backup --recovery-key /dev/shm --yes --set backup.checkpoint=fast && docker restart db");
         awaitAnswer(psql, "SELECT 1", "1");
         assertThat(host.succeed("docker exec -u 999 db tidemark setup"))
                 .contains("tidemark daemon")

@@ -61,7 +61,8 @@ record EncryptedServer(String programs) {
 
     /** Runs {@code setup} for the bucket, and restarts the server as it says. */
     static void archive(TestHost host) throws IOException {
-        String said = host.type("sudo -u postgres " + Site.CREDENTIALS + " tidemark setup --yes " + Site.BUCKET);
+        String said = host.type("sudo -u postgres " + Site.CREDENTIALS
+                + " tidemark setup --yes --recovery-key /dev/shm " + Site.BUCKET);
         host.type(Instructions.printed(said, "sudo systemctl restart .*"));
     }
 

@@ -22,7 +22,7 @@ final class FiveCommandsTest {
             host.succeed("""
                     systemctl stop postgresql@15-main tidemark
                     useradd -m rescuer
-                    install -o rescuer -m 0600 /etc/tidemark/recovery.key /home/rescuer/
+                    install -o rescuer -m 0600 /dev/shm/recovery.key /home/rescuer/
                     rm -r /etc/tidemark/* /etc/postgresql/15 /var/lib/postgresql
                     chown -R rescuer /backup
                     """);
@@ -37,7 +37,7 @@ final class FiveCommandsTest {
             lost.succeed("rm -f /etc/localtime /etc/timezone");
             String sheet = new Site(lost).fiveCommands(Site.CREDENTIALS, Site.BUCKET);
             lost.sql("INSERT INTO ship VALUES (1001)");
-            lost.succeed("mv /etc/tidemark/recovery.key /shared/");
+            lost.succeed("mv /dev/shm/recovery.key /shared/");
             assertThat(lost.shutDown(Site.DATA)).isEmpty();
 
             try (TestHost next = TestHost.start(lost.shared() + ":/saved")) {

@@ -58,7 +58,9 @@ record Site(TestHost host) {
         host.sql("CREATE TABLE ship AS SELECT * FROM generate_series(1, 1000)");
         install();
         String said = host.type(Instructions.block("start/setup.md", "tidemark rehearse")
-                .replaceFirst("tidemark setup --repository .*", variables + " tidemark setup --yes " + options));
+                .replaceFirst(
+                        "tidemark setup --repository .*",
+                        variables + " tidemark setup --yes --recovery-key /dev/shm " + options));
         assertThat(said)
                 .contains("passed", "sudo systemctl enable --now tidemark")
                 .doesNotContain("Permission denied");

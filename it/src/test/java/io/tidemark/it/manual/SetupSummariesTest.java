@@ -32,7 +32,7 @@ final class SetupSummariesTest {
                     .doesNotContain("offer");
             assertThat(host.attempt("printf '\\ny\\n' | " + SETUP, Map.of()).exit())
                     .isEqualTo(2);
-            assertThat(host.run(SETUP + " --yes").output()).doesNotContain("summar");
+            assertThat(host.run(SETUP + " --yes --recovery-key /run").output()).doesNotContain("summar");
             requireDefault(host);
             Programs.Outcome refused = host.attempt(AGAIN + " --summaries --yes", Map.of());
             assertThat(refused.exit()).isEqualTo(2);
@@ -63,9 +63,9 @@ final class SetupSummariesTest {
 
     /** Begins anew, and types the answers to both questions ahead. */
     private static String atATerminal(ManualHost host, TestEnvironment environment, String answer) {
-        host.run("rm -r /etc/tidemark/* /backup/tidemark/*");
+        host.run("rm -r /etc/tidemark/* /backup/tidemark/* /run/recovery.key*");
         Programs.Outcome outcome = host.attempt(
-                "printf '\\n" + answer + "\\n' | script -qec '" + SETUP + "' /dev/null", environment.realJava());
+                "printf '/run\\n" + answer + "\\n' | script -qec '" + SETUP + "' /dev/null", environment.realJava());
         System.out.println(outcome.said());
         assertThat(outcome.exit()).as(outcome.said()).isZero();
         return outcome.output();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.PlaintextSearch;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
@@ -91,6 +92,28 @@ final class SetupTest {
                 tidemark("rehearse", "--pg-bin", programs().toString(), "--set", "cluster.main.rehearse.amcheck=off");
         assertThat(rehearsal.exit()).as(rehearsal.said()).isZero();
         restoreBy(sheet, safe.resolve("moved.key"));
+    }
+
+    @Test
+    void privateRecoveryKey_needsAPlace_unlessItWasMadeElsewhere() throws Exception {
+        Path backups = cluster.newDirectory("backups");
+        String repository = "--repository=" + backups;
+        start();
+
+        assertRefused(setup(repository, "--yes"), 2, "--recovery-public-key");
+        assertRefused(setup(repository, "--yes", "--recovery-key=" + backups), 2, "in the repository");
+        assertRefused(setup(repository, "--yes", "--recovery-key=" + server.dataDirectory()), 2, "data directory");
+        tidemark("keys", "recovery-key", "--out=" + safe.resolve("made.key"));
+        assertRefused(
+                setup(repository, "--yes", "--recovery-public-key=" + safe.resolve("made.key")),
+                2,
+                "holds a private key");
+
+        Programs.Outcome done = setup(repository, "--yes", "--recovery-public-key=" + safe.resolve("made.key.pub"));
+
+        assertThat(done.exit()).as(done.said()).isZero();
+        assertThat(etc.resolve("recovery.key.pub")).hasSameTextualContentAs(safe.resolve("made.key.pub"));
+        assertThat(PlaintextSearch.in(etc, Pattern.compile("PRIVATE KEY"))).isEmpty();
     }
 
     @Test

@@ -106,6 +106,7 @@ final class FirstRefreshTest {
                     0,
                     "setup",
                     "--yes",
+                    "--recovery-key=" + cluster.directory().resolve("safe"),
                     "--repository=" + cluster.newDirectory("backups"),
                     "--data-directory=" + origin.dataDirectory(),
                     "--connection=" + cluster.connection(origin),

@@ -25,12 +25,12 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** Reads the PEM files of recovery keys. It is a class of its own so that archiving does not load classes for PEM. */
-final class RecoveryKeyFile {
+public final class RecoveryKeyFile {
     private static final int MAX_BYTES = 16_384;
 
     private RecoveryKeyFile() {}
 
-    static Mono<RecoveryPublicKey> publicKey(Path file, Scheduler files) {
+    public static Mono<RecoveryPublicKey> publicKey(Path file, Scheduler files) {
         return Mono.fromCallable(() -> {
                     String text;
                     try (InputStream in = Files.newInputStream(file)) {

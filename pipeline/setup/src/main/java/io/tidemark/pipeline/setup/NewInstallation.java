@@ -18,8 +18,10 @@ import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
 import io.tidemark.pipeline.repository.stage.NewFile;
 import io.tidemark.pipeline.setup.keys.KeyFiles;
+import io.tidemark.pipeline.setup.keys.RecoveryKeySource;
 import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -30,7 +32,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -186,12 +187,18 @@ public final class NewInstallation {
         return new EffectiveConfiguration.Text(file.toString(), HEADING + draft.yaml());
     }
 
-    /** @param privateRecoveryKey null if the public recovery key exists already */
-    public void makeKeys(@Nullable Path privateRecoveryKey, SecureRandom random, Scheduler files) {
+    public void makeKeys(RecoveryKeySource recovery, SecureRandom random, Scheduler files) {
+        if (recovery instanceof RecoveryKeySource.Undecided) {
+            throw RecoveryKeySource.Undecided.refusal();
+        }
         try {
             keys.writeCredentials();
             KeyFiles.createKeyIfMissing(repositoryKey(), random);
-            if (privateRecoveryKey != null) {
+            if (recovery instanceof RecoveryKeySource.MadeElsewhere given) {
+                KeyFiles.createIfMissing(
+                        publicRecoveryKey(), given.key().toPem().getBytes(StandardCharsets.US_ASCII));
+            } else if (recovery instanceof RecoveryKeySource.MadeHere here) {
+                Path privateRecoveryKey = here.privateKey();
                 WritablePlace.makeDirectory(requireNonNull(privateRecoveryKey.getParent()));
                 Path made = await(new RecoveryKeyPair(random, files).make(privateRecoveryKey, null))
                         .publicFile();

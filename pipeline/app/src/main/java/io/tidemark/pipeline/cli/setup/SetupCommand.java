@@ -2,7 +2,6 @@ package io.tidemark.pipeline.cli.setup;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
-import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
@@ -21,6 +20,7 @@ import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.NewInstallation;
 import io.tidemark.pipeline.setup.RepositoryAddress;
 import io.tidemark.pipeline.setup.ServerChoice;
+import io.tidemark.pipeline.setup.keys.RecoveryKeySource;
 import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,13 +69,8 @@ public final class SetupCommand implements Verb {
     @Nullable
     String region;
 
-    @Option(
-            names = "--recovery-key",
-            paramLabel = "FILE",
-            description =
-                    "Where the private recovery key goes: a new file, or a directory that exists. Without it setup asks; with --yes it goes beside the configuration. With --adopt: where it is, if the restore has not used it from there.")
-    @Nullable
-    Path recoveryKey;
+    @Mixin
+    KeyChoices keys = new KeyChoices();
 
     @Option(
             names = "--data-directory",
@@ -131,7 +126,7 @@ public final class SetupCommand implements Verb {
                     || repository != null
                     || endpoint != null
                     || region != null
-                    || recoveryKey != null) {
+                    || keys.isAnyGiven()) {
                 throw new UsageError(
                         "--copy-of adds a cluster to the repositories and keys that are configured",
                         "give only --cluster, --data-directory, and --port or --connection");
@@ -159,7 +154,7 @@ public final class SetupCommand implements Verb {
             throw new UsageError("--adopt takes the settings that a backup has saved", "leave out --summaries");
         }
         LocalServer server = LocalServer.find(namedDirectory(context), connection);
-        Path key = recoveryKey == null ? null : context.workingDirectory().resolve(recoveryKey);
+        Path key = keys.existingRecoveryKey(context);
         Adoption.Answers answers =
                 dryRun ? Adoption.Answers.DRY_RUN : yes ? Adoption.Answers.YES : Adoption.Answers.ASKED;
         return new Adoption(context, adoption, answers, AdoptionReader.read(context, file, server, key)).run();
@@ -192,8 +187,9 @@ public final class SetupCommand implements Verb {
         SetupSteps steps = steps(drafted, server);
         List<Path> directories = steps.directories();
         directories.forEach(WritablePlace::require);
-        Path privateKey = Files.exists(installation.publicRecoveryKey()) ? null : privateKey(context, file);
-        steps.printPlan(installation, privateKey);
+        RecoveryKeySource recovery =
+                keys.recoveryKey(drafted, installation, dryRun ? KeyChoices.Person.NOT_ASKED : KeyChoices.Person.ASKED);
+        steps.printPlan(installation, recovery);
         boolean offers = !yes && Summaries.isUndecided(drafted) && steps.canSummarize();
         if (offers) {
             Summaries.offer(context, dryRun ? "add --summaries" : "answer \"" + Summaries.ANSWER + "\" in place of y");
@@ -207,7 +203,7 @@ public final class SetupCommand implements Verb {
             installation.useSummaries();
             steps(context, installation.text(), server).printSettings();
         }
-        installation.makeKeys(privateKey, context.site().random(), context.files());
+        installation.makeKeys(recovery, context.site().random(), context.files());
         InitReport made = steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED);
         installation.write(made.root());
         steps.printSheet(made);
@@ -332,26 +328,6 @@ public final class SetupCommand implements Verb {
         RepositoryAddress address = RepositoryAddress.parse(text, context.workingDirectory());
         address = endpoint == null ? address : address.with("endpoint", endpoint);
         return region == null ? address : address.with("region", region);
-    }
-
-    private Path privateKey(CommandContext context, Path configuration) {
-        Path beside = configuration.resolveSibling("recovery.key");
-        Path named = recoveryKey;
-        if (named == null && !yes && !dryRun) {
-            named = awaitOptional(Confirmation.at(context)
-                            .line(
-                                    "The recovery key decrypts all backups if this host is lost, so it belongs in a safe.\nWhere should it be written? ["
-                                            + beside + "] "))
-                    .filter(answer -> !answer.isEmpty())
-                    .map(Path::of)
-                    .orElse(null);
-        }
-        Path key = named == null
-                ? beside
-                : context.workingDirectory().resolve(named).normalize();
-        key = Files.isDirectory(key) ? key.resolve("recovery.key") : key;
-        WritablePlace.requireForRecoveryKey(key, configuration.resolveSibling("recovery.key.pub"));
-        return key;
     }
 
     private boolean mayGoOn(CommandContext context) {

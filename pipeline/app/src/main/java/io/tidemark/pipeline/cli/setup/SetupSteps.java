@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.setup;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
 import io.tidemark.pipeline.base.config.ClusterSettings;
@@ -44,6 +45,7 @@ import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.NewInstallation;
 import io.tidemark.pipeline.setup.PatroniSettings;
 import io.tidemark.pipeline.setup.adoption.ArchiverRetry;
+import io.tidemark.pipeline.setup.keys.RecoveryKeySource;
 import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,7 +197,7 @@ final class SetupSteps {
     }
 
     /** @param installation null if the configuration exists */
-    void printPlan(@Nullable NewInstallation installation, @Nullable Path privateKey) {
+    void printPlan(@Nullable NewInstallation installation, @Nullable RecoveryKeySource recovery) {
         printPlaces();
         line(
                 "configuration",
@@ -206,9 +208,7 @@ final class SetupSteps {
                     "repository key",
                     installation.repositoryKey()
                             + (Files.exists(installation.repositoryKey()) ? ", which exists" : ""));
-            line(
-                    "recovery key",
-                    privateKey == null ? "the one of " + installation.publicRecoveryKey() : privateKey.toString());
+            line("recovery key", requireNonNull(recovery).described());
             ProxySettings proxy = context.configuration().proxy();
             if (proxy != null) {
                 line(

@@ -26,13 +26,12 @@ public final class WritablePlace {
         }
     }
 
-    /** @param publicKey where setup looks for the public half of an existing key */
-    public static void requireForRecoveryKey(Path key, Path publicKey) {
+    static void requireForRecoveryKey(Path key) {
         require(requireNonNull(key.getParent()));
         if (Files.exists(key)) {
             throw new RefusedForSafety(
                     key + " exists, and a recovery key is never overwritten",
-                    "name another file with --recovery-key. To use that key, copy its public key to " + publicKey);
+                    "name another file with --recovery-key. To use that key, name its public half with --recovery-public-key");
         }
     }
 
@@ -61,6 +60,16 @@ public final class WritablePlace {
                 ? "name a directory that only Tidemark uses. For example, make this one: " + install
                         + ShellWord.of(directory.resolve(Installation.OWN_DIRECTORY))
                 : "sudo chown " + ShellWord.of(user) + " " + ShellWord.of(directory);
+    }
+
+    /** Resolves the links in that part of a path which exists. */
+    static Path withoutLinks(Path path) {
+        Path existing = existing(path);
+        try {
+            return existing.toRealPath().resolve(existing.relativize(path));
+        } catch (IOException unreadable) {
+            return path;
+        }
     }
 
     private static Path existing(Path path) {
