@@ -9,6 +9,7 @@ import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.rescue.scratch.ScratchPlace;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.rescue.scratch.ScratchSettings;
+import io.tidemark.pipeline.rescue.scratch.TemporaryFiles;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.holes.WholeDatabaseNeeded;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -166,11 +168,13 @@ final class ScratchCopy implements AutoCloseable {
         long fileMillis =
                 Math.max(0, Duration.between(begun, site.clock().instant()).toMillis());
 
+        List<String> all = new ArrayList<>(settings);
+        all.addAll(TemporaryFiles.of(plan, rules.serverSettings()).settings());
         Recovered recovered = audience.during(
                 "replay",
                 progress -> new RecoveryWatch(plan, site.clock(), site.files())
                         .follow(
-                                () -> ScratchServer.launch(place, program, settings),
+                                () -> ScratchServer.launch(place, program, all),
                                 server -> {
                                     place.requireRoom(0);
                                     return Optional.empty();
@@ -192,7 +196,12 @@ final class ScratchCopy implements AutoCloseable {
                         .filter(Objects::nonNull)
                         .distinct()
                         .toList();
-        ScratchServer server = ScratchServer.open(place, running.plan(), site.postgres(), roles);
+        ScratchServer server = ScratchServer.open(
+                place,
+                running.plan(),
+                site.postgres(),
+                TemporaryFiles.of(running.plan(), rules.serverSettings()),
+                roles);
         server.releaseLocks()
                 .forEach(name -> audience.remark("prepared transaction " + name
                         + " was not committed at the target and holds locks; it is rolled back in the scratch copy"));

@@ -64,6 +64,7 @@ public final class ScratchServer {
     private final RestorePlan plan;
     private final PostgresClient client;
     private final String superuser;
+    private final TemporaryFiles temporary;
     /** The bytes of each database's name, which have no known encoding, by the name that people see. */
     private final Map<String, String> storedNames;
 
@@ -71,8 +72,10 @@ public final class ScratchServer {
             ScratchPlace place,
             RestorePlan plan,
             PostgresClient client,
+            TemporaryFiles temporary,
             String superuser,
             Map<String, String> storedNames) {
+        this.temporary = temporary;
         this.storedNames = storedNames;
         this.place = place;
         this.plan = plan;
@@ -107,19 +110,26 @@ public final class ScratchServer {
      *
      * @param roles that may exist. Any of them will do that can log in, because it can read who is a superuser
      */
-    public static ScratchServer open(ScratchPlace place, RestorePlan plan, PostgresClient client, List<String> roles) {
+    public static ScratchServer open(
+            ScratchPlace place, RestorePlan plan, PostgresClient client, TemporaryFiles temporary, List<String> roles) {
+        temporary.closeDirectories(place.data());
         PostgresFailed first = null;
         for (String role : roles) {
             for (String database : List.of("postgres", "template1")) {
                 try {
-                    return new ScratchServer(place, plan, client, role, Map.of())
+                    return new ScratchServer(place, plan, client, temporary, role, Map.of())
                             .in(database, SessionMode.SQL, "", session -> {
                                 List<String> found = sharedNames(session, SUPERUSERS);
                                 Map<String, String> databases = new HashMap<>();
                                 sharedNames(session, "SELECT datname AS name FROM pg_catalog.pg_database")
                                         .forEach(name -> databases.put(ServerEncoding.shown(name), name));
                                 return new ScratchServer(
-                                        place, plan, client, found.isEmpty() ? role : found.get(0), databases);
+                                        place,
+                                        plan,
+                                        client,
+                                        temporary,
+                                        found.isEmpty() ? role : found.get(0),
+                                        databases);
                             });
                 } catch (PostgresFailed refused) {
                     first = first == null ? refused : first;
@@ -155,7 +165,7 @@ public final class ScratchServer {
     /** Does the same for SQL of the user, with the search path, the role and the other settings of the database. */
     <T> T asSetIn(String database, Function<PostgresConnection, T> steps) {
         ServerEncoding encoding = in(database, PostgresConnection::encoding);
-        ConnectionSettings settings = settings(database, SESSION);
+        ConnectionSettings settings = settings(database, SESSION + temporary.options());
         return in(
                 encoding.isConvertible() && !encoding.isKnown() ? settings : settings.withoutConversion(),
                 SessionMode.USER_SQL,
@@ -185,7 +195,7 @@ public final class ScratchServer {
                                     "; ALTER ROLE " + reader + " SET " + setting.replaceFirst("=(.*)", " = '$1'"))
                             .collect(Collectors.joining())));
         });
-        var unusedToo = new ScratchServer(place, plan, client, reader, storedNames)
+        var unusedToo = new ScratchServer(place, plan, client, temporary, reader, storedNames)
                 .in(database, SessionMode.SQL, "", session -> {
                     steps.accept(session);
                     return session;
@@ -233,7 +243,8 @@ public final class ScratchServer {
     }
 
     private String optionsWithLibraries() {
-        return SESSION + " " + SessionSettings.asOptions(major()) + (major() >= 17 ? " -c event_triggers=off" : "");
+        return SESSION + temporary.options() + " " + SessionSettings.asOptions(major())
+                + (major() >= 17 ? " -c event_triggers=off" : "");
     }
 
     private int major() {
@@ -314,6 +325,10 @@ public final class ScratchServer {
         return " TO PROGRAM "
                 + SqlText.literal(
                         "command -p cat >>" + ShellWord.of(place.data().relativize(file)));
+    }
+
+    TemporaryFiles temporaryFiles() {
+        return temporary;
     }
 
     public ScratchPlace place() {

@@ -52,7 +52,9 @@ public record SqlCheck(String name, String database, String query) {
                 return await(session.query(query));
             }));
         } catch (PostgresFailed failure) {
-            return new CheckResult(name, database, /* passed= */ false, List.of(String.valueOf(failure.getMessage())));
+            List<String> findings = new ArrayList<>(List.of(String.valueOf(failure.getMessage())));
+            server.temporaryFiles().advice(failure).ifPresent(findings::add);
+            return new CheckResult(name, database, /* passed= */ false, findings);
         }
     }
 
