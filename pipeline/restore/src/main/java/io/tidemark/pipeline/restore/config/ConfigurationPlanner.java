@@ -152,6 +152,11 @@ public final class ConfigurationPlanner {
                 .orElse(DebianClusters.USUAL_PORT);
     }
 
+    /** Returns the origin's {@code postgresql.conf} with all that it includes, whether or not the restored server gets these files. */
+    public static String ofOrigin(StoredConfiguration stored) {
+        return flat(stored, requireNonNull(stored.main().get(StoredConfiguration.SETTINGS)), Member::text, 0);
+    }
+
     /** Stands in for the stored configuration, in a backup that has only the files in its data directory. */
     private StoredConfiguration ofDataDirectory(String text) {
         Path file = root.resolve(StoredConfiguration.SETTINGS);

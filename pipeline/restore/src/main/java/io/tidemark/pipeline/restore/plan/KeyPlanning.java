@@ -16,6 +16,8 @@ import io.tidemark.pipeline.keys.tde.replay.ReplayedKeys;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.repository.catalog.pack.StoredText;
+import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
+import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
@@ -234,9 +236,10 @@ final class KeyPlanning {
                 ? ServerLibraries.of(survey.header(), configuration)
                 : ServerLibraries.adding(survey.header(), configuration);
         List<String> replaced = known || !replay.changes().isEmpty() ? replacedConfiguration() : List.of();
+        List<String> origin = files.configurationOfOrigin();
         EncryptionSettings encryption = destination.config().isOperators() || PatroniSigns.isNode(destination, survey)
-                ? EncryptionSettings.underPatroni(keys.settings(), configuration, replaced)
-                : EncryptionSettings.of(keys.settings(), configuration, replaced);
+                ? EncryptionSettings.underPatroni(keys.settings(), origin, replaced)
+                : EncryptionSettings.of(keys.settings(), origin, withThatOfThisHost(configuration), replaced);
         List<ServerSetting> settings = new ArrayList<>(libraries.settings());
         settings.addAll(encryption.settings());
         boolean rewritten = destination.lineage() == Destination.Lineage.SAME_CLUSTER
@@ -288,6 +291,21 @@ final class KeyPlanning {
                                 + "\", so do not remove it. If the origin has other providers, they are unused:")
                 + " pg_tde_list_all_global_key_providers() and pg_tde_list_all_database_key_providers() list them; remove them with"
                 + " pg_tde_delete_global_key_provider('NAME') and pg_tde_delete_database_key_provider('NAME')";
+    }
+
+    /** Debian's configuration may have survived the data directory. Blocks. */
+    private List<String> withThatOfThisHost(List<String> configuration) {
+        List<String> texts = new ArrayList<>(configuration);
+        try {
+            if (!destination.config().isWanted()) {
+                ConfigurationPlanner.onThisHost(destination, TargetDirectory.resolved(destination.directory()))
+                        .ifPresent(text -> texts.add(0, text));
+            }
+            return texts;
+        } catch (IOException unreadable) {
+            // The settings are then written, even if that file has them.
+            return configuration;
+        }
     }
 
     /** Returns the configuration files of the cluster whose place the restored one takes. Blocks. */

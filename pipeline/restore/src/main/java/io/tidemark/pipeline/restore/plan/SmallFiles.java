@@ -22,6 +22,7 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class SmallFiles {
     private final StoredText text;
     private volatile @Nullable DatabaseNames names;
     private volatile @Nullable String settings;
+    private volatile String ofOrigin = "";
 
     SmallFiles(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         this.draft = draft;
@@ -92,7 +94,15 @@ final class SmallFiles {
         ConfigurationPlan plan = new ConfigurationPlanner(destination, root, survey)
                 .plan(read.getT1().orElse(null), read.getT2().orElse(null), read.getT3());
         settings = plan.settings();
+        ofOrigin = read.getT1().map(ConfigurationPlanner::ofOrigin).orElse("");
         return plan;
+    }
+
+    /** Returns the texts that the origin has read, in the same order. They may lie outside of its data directory. Call it after {@link #planConfiguration}. Blocks. */
+    List<String> configurationOfOrigin() {
+        List<String> texts = new ArrayList<>(await(configuration()));
+        texts.add(survey.hasAutoConf() ? texts.size() - 1 : texts.size(), ofOrigin);
+        return texts;
     }
 
     /** Emits {@code pg_control} as the backup has it. */

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Keeps a restored server from encrypting less than its origin. The configuration comes back as old as the backup, and the WAL
@@ -20,9 +19,9 @@ public record EncryptionSettings(List<ServerSetting> settings, List<String> note
     public static final String WAL_ENCRYPT = "pg_tde.wal_encrypt";
     public static final String CIPHER = "pg_tde.cipher";
 
-    private static final Set<String> ON = Set.of("on", "true", "yes", "1", "t", "y");
+    private static final Set<String> ON = Set.of("on", "true", "tru", "tr", "t", "yes", "ye", "y", "1");
 
-    /** The values that encrypt more than the default. Only the old cluster's configuration shows them. */
+    /** The values that encrypt more than the default. Only a configuration shows them. */
     private static final List<ServerSetting> STRICTER = List.of(
             new ServerSetting(CIPHER, "aes_256"),
             new ServerSetting("pg_tde.enforce_encryption", "on"),
@@ -30,13 +29,15 @@ public record EncryptionSettings(List<ServerSetting> settings, List<String> note
 
     /**
      * @param needed the values that the keys show, or that the user has asked for
-     * @param restored the configuration files in the backup; later ones override earlier ones
+     * @param origin the configuration files of the origin, wherever they were; later ones override earlier ones
+     * @param restored those that the restored server will read
      * @param replaced those of the cluster that the restore replaces; empty if they do not count
      */
-    public static EncryptionSettings of(Map<String, String> needed, List<String> restored, List<String> replaced) {
+    public static EncryptionSettings of(
+            Map<String, String> needed, List<String> origin, List<String> restored, List<String> replaced) {
         Map<String, String> wanted = new TreeMap<>(needed);
         STRICTER.stream()
-                .filter(setting -> has(replaced, setting))
+                .filter(setting -> has(origin, setting) || has(replaced, setting))
                 .forEach(setting -> wanted.putIfAbsent(setting.name(), setting.value()));
         List<ServerSetting> settings = wanted.entrySet().stream()
                 .map(one -> new ServerSetting(one.getKey(), one.getValue()))
@@ -46,7 +47,7 @@ public record EncryptionSettings(List<ServerSetting> settings, List<String> note
                 settings,
                 settings.isEmpty()
                         ? List.of()
-                        : List.of("the configuration in the backup does not have these settings for encryption, and"
+                        : List.of("the restored configuration does not have these settings for encryption, and"
                                 + " postgresql.auto.conf gets them: "
                                 + settings.stream().map(ServerSetting::line).collect(Collectors.joining(", "))));
     }
@@ -56,12 +57,12 @@ public record EncryptionSettings(List<ServerSetting> settings, List<String> note
      * its {@code patroni.yml} says. So all that encrypts goes into {@code postgresql.auto.conf}, even if the backup has it.
      */
     public static EncryptionSettings underPatroni(
-            Map<String, String> needed, List<String> restored, List<String> replaced) {
+            Map<String, String> needed, List<String> origin, List<String> replaced) {
         Map<String, String> wanted = new TreeMap<>(needed);
-        Stream.concat(Stream.of(new ServerSetting(WAL_ENCRYPT, "on")), STRICTER.stream())
-                .filter(setting -> has(restored, setting))
-                .forEach(setting -> wanted.putIfAbsent(setting.name(), setting.value()));
-        List<ServerSetting> settings = of(wanted, List.of(), replaced).settings();
+        if (has(origin, new ServerSetting(WAL_ENCRYPT, "on"))) {
+            wanted.putIfAbsent(WAL_ENCRYPT, "on");
+        }
+        List<ServerSetting> settings = of(wanted, origin, List.of(), replaced).settings();
         return new EncryptionSettings(
                 settings,
                 settings.isEmpty()
