@@ -3,6 +3,7 @@ package io.tidemark.pipeline.setup;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.ShellLine;
@@ -109,7 +110,7 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
             throw new RefusedForSafety(
                     "the server has another archiver, which setup does not replace: "
                             + (next("archive_library").isEmpty()
-                                    ? COMMAND + " = '" + present + "'"
+                                    ? COMMAND + " = '" + QuotedSecrets.inCommand(present) + "'"
                                     : "archive_library = '" + next("archive_library") + "'"),
                     "to come from pgBackRest, WAL-G or Barman: tidemark config import. If nobody needs that archive any more, empty the setting");
         }
@@ -183,8 +184,8 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
         String present = next(COMMAND);
         if (!PLACEHOLDERS.contains(present) && !present.equals(command)) {
             throw new RefusedForSafety(
-                    "the server archives as another cluster, or by another configuration: " + COMMAND + " = '" + present
-                            + "'",
+                    "the server archives as another cluster, or by another configuration: " + COMMAND + " = '"
+                            + QuotedSecrets.inCommand(present) + "'",
                     "if that archive needs no more WAL: ALTER SYSTEM SET archive_command = ''; then run setup again");
         }
     }

@@ -29,7 +29,12 @@ public record EffectiveConfiguration(Configuration configuration, List<Line> lin
          * out.
          */
         public String shown() {
-            return KeyLikeText.shownValue(value);
+            int equals = key.contains(".server-settings.") ? value.indexOf('=') : -1;
+            return KeyLikeText.shownValue(
+                    equals < 0
+                            ? value
+                            : value.substring(0, equals + 1)
+                                    + QuotedSecrets.inSetting(value.substring(0, equals), value.substring(equals + 1)));
         }
     }
 

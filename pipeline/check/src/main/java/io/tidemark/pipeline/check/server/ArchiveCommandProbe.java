@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.server;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -72,7 +73,7 @@ record ArchiveCommandProbe(ArchiveCommandLine expected) {
                     "it runs " + called.launcher() + ", but this check runs " + expected.launcher(),
                     "run check with the Tidemark that the server runs, or: " + expected.sql()));
         }
-        return findings.isEmpty() ? List.of(Finding.ok(NAME, command)) : findings;
+        return findings.isEmpty() ? List.of(Finding.ok(NAME, QuotedSecrets.inCommand(command))) : findings;
     }
 
     /** The server may be on another host. Then its paths mean nothing here, and count as equal. */
@@ -85,7 +86,7 @@ record ArchiveCommandProbe(ArchiveCommandLine expected) {
     }
 
     private static String quoted(String command) {
-        return "'" + command + "'";
+        return "'" + QuotedSecrets.inCommand(command) + "'";
     }
 
     /** A call of {@code tidemark archive-push}, split into its parts. */

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.server;
 
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.base.host.ShellWord;
@@ -57,17 +58,18 @@ public final class SettingProbes {
         if (ofOperator.isPresent()) {
             return List.of(ofOperator.get());
         }
+        String shown = QuotedSecrets.inCommand(command);
         List<String> faults = CommandLint.ofRestore(command);
         if (!faults.isEmpty()) {
             return faults.stream()
-                    .map(fault -> Finding.failed(name, FailureKind.USAGE, "'" + command + "': " + fault, hint))
+                    .map(fault -> Finding.failed(name, FailureKind.USAGE, "'" + shown + "': " + fault, hint))
                     .toList();
         }
         boolean ours = ShellLine.parse(command).words().contains("archive-get") && command.contains("tidemark");
         return List.of(
                 ours || !server.isStandby()
-                        ? Finding.ok(name, command)
-                        : Finding.warning(name, "'" + command + "' fetches WAL elsewhere, not with Tidemark", hint));
+                        ? Finding.ok(name, shown)
+                        : Finding.warning(name, "'" + shown + "' fetches WAL elsewhere, not with Tidemark", hint));
     }
 
     private static Finding standby(String name, ServerState server) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.server;
 import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.List;
@@ -13,11 +14,13 @@ public final class RemovedSettings {
 
     private RemovedSettings() {}
 
-    /** A standby's {@code primary_conninfo} may have a password, which must not reach a log. */
+    /** A comment after the value may have a secret too, so the line is shown only if it has none. */
     private static String text(String line) {
-        boolean secret =
-                AutoConf.name(line).equals("primary_conninfo") && line.matches("(?is).*(password|://[^/]*:[^/]*@).*");
-        return REMARK + (secret ? "primary_conninfo (not shown, because it may contain a password)" : line);
+        String name = AutoConf.name(line);
+        String shown = QuotedSecrets.inSetting(name, AutoConf.value(line));
+        boolean isHarmless =
+                shown.equals(AutoConf.value(line)) && !(line.contains("#") && QuotedSecrets.seemToBeIn(line));
+        return REMARK + (isHarmless ? line : name + " = '" + shown + "'");
     }
 
     /**

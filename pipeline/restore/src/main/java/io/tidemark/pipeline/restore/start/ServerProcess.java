@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.start;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
@@ -167,7 +168,11 @@ public final class ServerProcess {
     }
 
     List<String> lastLines() {
-        List<String> lines = logTail().lines().filter(line -> !line.isBlank()).toList();
+        List<String> lines = logTail()
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(QuotedSecrets::inText)
+                .toList();
         return lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.runtime.cluster;
 
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
@@ -25,10 +26,6 @@ public final class SettingsToSave {
     /** Only these settings take free text. The types of all others have no room for a secret. */
     private static final Pattern FREE_TEXT =
             Pattern.compile("cluster\\.[^.]+\\.((receive\\.)?connection|rehearse\\.(sql|server-settings)\\..+)");
-
-    /** A secret after its name, or in a URL. A percent sign may hide a part of the name. */
-    private static final Pattern SECRET = Pattern.compile(
-            "(?i)(passw(or)?d|passphrase|secret|token|_key)\\w*\\s*[=']|%[0-9a-f]{2}\\w*=|://[^/\\s]*:[^/\\s]*@|https?://");
 
     private SettingsToSave() {}
 
@@ -89,7 +86,8 @@ public final class SettingsToSave {
                 && !variable.name().matches("[A-Za-z_][A-Za-z0-9_]*")) {
             return true;
         }
-        if (isFreeText(line) && SECRET.matcher(line.value()).find()) {
+        if (isFreeText(line)
+                && (QuotedSecrets.seemToBeIn(line.value()) || line.value().matches("(?is).*https?://.*"))) {
             return true;
         }
         boolean namesSomething = reference != null || line.value().startsWith("/");

@@ -1,11 +1,10 @@
 package io.tidemark.pipeline.tools.migration;
 
-import io.tidemark.pipeline.base.config.KeyLikeText;
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.host.ShellLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * An {@code archive_command} that calls another tool, directly or through Percona's wrapper.
@@ -13,9 +12,6 @@ import java.util.regex.Pattern;
  * @param words the shell words, including those that the wrapper passes on
  */
 record CallingCommand(String text, List<String> words) {
-    private static final Pattern SECRET = Pattern.compile(
-            "(?i).*(secret|pass|password|passphrase|key|key_id|token)[= ].*|.*://[^ /]*:[^ /]*@.*", Pattern.DOTALL);
-
     static CallingCommand of(String text) {
         List<String> words = new ArrayList<>();
         for (String word : ShellLine.parse(text).words()) {
@@ -29,7 +25,7 @@ record CallingCommand(String text, List<String> words) {
     }
 
     boolean mayHoldSecret() {
-        return SECRET.matcher(text).matches() || !KeyLikeText.hidden(text).equals(text);
+        return QuotedSecrets.mayBeInCommand(text);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.tools.support;
 
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.KeyLikeText;
+import io.tidemark.pipeline.base.config.QuotedSecrets;
 import java.util.regex.Pattern;
 
 /**
@@ -10,15 +11,6 @@ import java.util.regex.Pattern;
  */
 public final class WithoutSecrets {
     private static final String LEFT_OUT = "(left out)";
-
-    /** A secret after its name. The rest of the line goes too, because nothing says where a quoted secret ends. */
-    private static final Pattern NAMED = Pattern.compile(
-            "(?i)((?:pass(?:w(?:or)?d|phrase)?|secret|token|[_-]key|signature|sig)(?:[_-]\\w+)*\\s*=|--(?:pass\\w*|secret|token)\\S*\\s).*");
-
-    private static final Pattern LOGIN = Pattern.compile("://[^/\\s]*@");
-
-    /** The path of a webhook is its password. */
-    private static final Pattern PATH_OF_URL = Pattern.compile("(https?://[^/?\\s]+)[/?][^\\s\"'`]+");
 
     /** Only a rehearsal runs queries on users' tables. */
     private static final Pattern REHEARSAL_FAULT =
@@ -35,10 +27,7 @@ public final class WithoutSecrets {
     public static String line(String line) {
         String clean = REHEARSAL_FAULT.matcher(line).replaceFirst("$1" + LEFT_OUT);
         clean = OTHER_COMMAND.matcher(clean).replaceFirst("$1$2" + LEFT_OUT);
-        clean = LOGIN.matcher(clean).replaceAll("://…@");
-        clean = PATH_OF_URL.matcher(clean).replaceAll("$1/…");
-        clean = NAMED.matcher(clean).replaceFirst("$1" + LEFT_OUT);
-        return KeyLikeText.hidden(clean);
+        return KeyLikeText.hidden(QuotedSecrets.inText(clean));
     }
 
     /** Returns a setting as a line, which still has to be cleaned. SQL may have values from rows. */
