@@ -120,6 +120,9 @@ final class PgTdeCheckTest {
         follow(advice.get(2));
 
         assertThat(findings()).noneMatch(finding -> finding.advice() == Advice.ENFORCE_ENCRYPTION);
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "ALTER DATABASE postgres RESET ALL");
+        }
     }
 
     @Test

@@ -12,6 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +22,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tables that are plain, or would become so, on a server that is meant to encrypt all of them. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class PlainTablesTest {
+    @Test
+    void plainPartitions_areNamedByCheckAndBackup_andTheHintEncryptsThem(TestEnvironment environment) throws Exception {
+        try (LiveCluster live = new LiveCluster(environment).withKeys().withEncryptedWal()) {
+            live.sql(PgTde.UNENFORCED + "CREATE SCHEMA shop; CREATE TABLE shop.orders (id int) PARTITION BY LIST (id)");
+            List<String> names = List.of("shop.orders_1", "shop.orders_2", "shop.orders_3");
+            for (String name : names) {
+                live.sql(PgTde.UNENFORCED + "CREATE TABLE " + name + " PARTITION OF shop.orders FOR VALUES IN ("
+                        + names.indexOf(name) + ") USING heap");
+            }
+            live.sql("CREATE TABLE shop.orders_4 PARTITION OF shop.orders DEFAULT USING tde_heap");
+
+            assertThat(live.cluster.backup(live.server).output()).contains(names);
+            assertThat(live.cluster.backup(live.server, "--json").output()).contains(names);
+            String said = check(live);
+            assertThat(said).containsPattern("WARN .*3 tables").contains(names).doesNotContain("orders_4");
+            live.sql("ALTER DATABASE postgres SET " + PgTde.ENFORCE + " = off");
+            assertThat(check(live)).as("a sibling is encrypted").contains(names);
+            live.sql("ALTER DATABASE postgres RESET ALL");
+
+            Matcher hint = Pattern.compile("ALTER TABLE shop[^(]*;").matcher(said);
+            assertThat(hint.find()).as(said).isTrue();
+            live.sql(hint.group());
+            assertThat(check(live)).doesNotContain("shop.orders");
+        }
+    }
+
+    private static String check(LiveCluster live) {
+        return live.cluster
+                .product()
+                .run("check", "--dry-run", "--set=cluster.prod.connection=" + live.cluster.connection(live.server))
+                .said();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"outside", "included"})
     void copy_encryptsNewTables_whereverTheOriginHasItsSettings(String place, TestEnvironment environment)

@@ -241,7 +241,7 @@ final class RecordedKeysTest {
 
     @Test
     void backup_countsTheUsersTables_notTheirIndexesOrRewrittenCatalogs() {
-        assertThat(cluster.backup().said()).contains("not encrypted 1 table on the server, base/5/16384");
+        assertThat(cluster.backup().said()).contains("not encrypted 1 table on the server: postgres.public.plain");
     }
 
     @ParameterizedTest

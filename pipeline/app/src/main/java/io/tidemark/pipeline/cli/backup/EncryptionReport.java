@@ -13,6 +13,7 @@ import java.util.TreeSet;
 /** Describes what a backup did with files that pg_tde encrypts, and with damaged pages. Empty if there is nothing to say. */
 final class EncryptionReport {
     private static final int SHOWN = 20;
+    private static final int NAMED_TABLES = 5;
 
     private EncryptionReport() {}
 
@@ -70,11 +71,14 @@ final class EncryptionReport {
      */
     private static void plain(TdeSummary.Files plain, List<String> lines) {
         if (plain.count() > 0) {
+            List<String> first = (plain.tables().isEmpty() ? plain.names() : plain.tables())
+                    .stream().limit(NAMED_TABLES).toList();
             lines.add("  not encrypted " + plain.count()
                     + (plain.counted() == TdeSummary.Counted.TABLES
                             ? plain.count() == 1 ? " table" : " tables"
                             : " relations (indexes and rewritten catalogs included)")
-                    + " on the server, " + Printable.of(plain.names().get(0)) + " first; --json lists them");
+                    + " on the server: " + Printable.of(String.join(", ", first))
+                    + (plain.count() > first.size() ? " and more; --json lists them" : ""));
         }
     }
 

@@ -62,7 +62,7 @@ final class EntryFindings {
                         asFound,
                         asFoundCount,
                         plainWithKey,
-                        new TdeSummary.Files(plain, plainCount, TdeSummary.Counted.RELATIONS));
+                        new TdeSummary.Files(plain, List.of(), plainCount, TdeSummary.Counted.RELATIONS));
     }
 
     private void countEncryption(StoredFile file) {

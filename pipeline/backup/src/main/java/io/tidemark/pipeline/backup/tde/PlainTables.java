@@ -15,9 +15,9 @@ import io.tidemark.pipeline.repository.catalog.names.BackupNames;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -31,6 +31,7 @@ public final class PlainTables {
 
     private final SeenKeys keys;
     private final List<String> names = new ArrayList<>();
+    private final List<String> tables = new ArrayList<>();
     private long count;
 
     private PlainTables(SeenKeys keys) {
@@ -56,13 +57,18 @@ public final class PlainTables {
                                 backup.label().toString())
                         .ofType(StoredFile.class)
                         .collect(() -> new PlainTables(keys), (found, file) -> found.add(file, tables)))
-                .map(found -> new TdeSummary.Files(found.names, found.count, TdeSummary.Counted.TABLES))
+                .map(found -> new TdeSummary.Files(found.names, found.tables, found.count, TdeSummary.Counted.TABLES))
                 .onErrorComplete(why -> why instanceof TidemarkException || why instanceof StoreException);
     }
 
-    /** Returns the database and the file number of each table and materialized view that a user has made. */
-    private static Set<List<Long>> tables(List<CatalogChange> rows) {
-        Set<List<Long>> tables = new HashSet<>();
+    /** Returns the name of each table and materialized view that a user has made, by its database and its file number. */
+    private static Map<List<Long>, String> tables(List<CatalogChange> rows) {
+        Map<List<Long>, String> parents = new HashMap<>();
+        rows.stream()
+                .filter(one -> one.row().relation() == null)
+                .forEach(one -> parents.put(
+                        List.of(one.database(), one.row().oid()), one.row().name()));
+        Map<List<Long>, String> tables = new HashMap<>();
         for (CatalogChange one : rows) {
             CatalogRow.Relation relation = one.row().relation();
             if (relation != null
@@ -70,26 +76,32 @@ public final class PlainTables {
                     // VACUUM FULL leaves the row of a transient table, which names the new file.
                     && relation.rewrites() == 0
                     && (relation.kind() == RelationKind.TABLE || relation.kind() == RelationKind.MATERIALIZED_VIEW)) {
-                tables.add(List.of(one.database(), relation.file()));
+                tables.put(
+                        List.of(one.database(), relation.file()),
+                        parents.getOrDefault(List.of(0L, one.database()), Long.toString(one.database())) + "."
+                                + parents.getOrDefault(
+                                        List.of(one.database(), relation.schema()), Long.toString(relation.schema()))
+                                + "." + one.row().name());
             }
         }
         return tables;
     }
 
-    private void add(StoredFile file, Set<List<Long>> tables) {
+    private void add(StoredFile file, Map<List<Long>, String> all) {
         RelationSegment relation = file.relation();
-        if (relation == null
-                || !TdeSummary.isFirstFile(relation)
-                || file.state() != FileState.PLAIN
-                || !tables.contains(List.of(
-                        relation.locator().database(), relation.locator().relation()))) {
+        if (relation == null || !TdeSummary.isFirstFile(relation) || file.state() != FileState.PLAIN) {
             return;
         }
+        String table = all.get(
+                List.of(relation.locator().database(), relation.locator().relation()));
         // An encrypted table that has no rows yet looks plain.
-        if (!keys.has(relation.locator()) && keys.whyClosed(relation.locator()).isEmpty()) {
+        if (table != null
+                && !keys.has(relation.locator())
+                && keys.whyClosed(relation.locator()).isEmpty()) {
             count++;
             if (names.size() < TdeSummary.MOST_NAMES) {
                 names.add(file.path().toString());
+                tables.add(table);
             }
         }
     }

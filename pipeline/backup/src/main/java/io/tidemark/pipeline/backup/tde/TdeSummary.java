@@ -52,12 +52,16 @@ public record TdeSummary(
         return relation.segment() == 0 && (relation.fork() == ForkNumber.MAIN || relation.fork() == ForkNumber.INIT);
     }
 
-    /** @param names at most {@link #MOST_NAMES} */
-    public record Files(List<String> names, long count, Counted counted) {
-        public static final Files NONE = new Files(List.of(), 0, Counted.TABLES);
+    /**
+     * @param names of the files, at most {@link #MOST_NAMES}
+     * @param tables the same as {@code DATABASE.SCHEMA.TABLE}; empty if the catalogs were not read
+     */
+    public record Files(List<String> names, List<String> tables, long count, Counted counted) {
+        public static final Files NONE = new Files(List.of(), List.of(), 0, Counted.TABLES);
 
         public Files {
             names = List.copyOf(names);
+            tables = List.copyOf(tables);
         }
     }
 

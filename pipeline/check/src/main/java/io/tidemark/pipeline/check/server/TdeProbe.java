@@ -141,6 +141,7 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                 List<Trigger> triggers = await(connection.query(TRIGGERS)).rows().stream()
                         .map(TdeProbe::trigger)
                         .toList();
+                UnencryptedTables.in(database, connection).ifPresent(report::add);
                 // Without the trigger functions, the database does not have the extension.
                 if (!triggers.isEmpty()) {
                     String schema = RoleSql.identifier(triggers.get(0).schema());
