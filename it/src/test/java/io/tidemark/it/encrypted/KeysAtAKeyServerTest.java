@@ -31,11 +31,10 @@ final class KeysAtAKeyServerTest {
             cluster.killDaemons();
             Path socket = cluster.directory().resolve("state/daemon.socket");
             Files.deleteIfExists(socket);
+            long before = kms.requests("Get");
             // The service would also ask for the key once a minute, to notice an outage.
             cluster.start("daemon", "--background");
             Cluster.await(live.server, () -> Files.exists(socket), "the daemon listens");
-            long before = kms.requests("Get");
-
             for (int segment = 0; segment < 100; segment++) {
                 live.insert(1);
                 Cluster.archiveEverything(session);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,12 @@ final class ConfigurationWatch implements StatusReport {
         return Objects.requireNonNull(inForce, "begin() comes first")
                 .configuration()
                 .daemon();
+    }
+
+    synchronized List<Path> dataDirectories() {
+        return Objects.requireNonNull(inForce, "begin() comes first").configuration().clusters().values().stream()
+                .flatMap(cluster -> Stream.ofNullable(cluster.dataDirectory()))
+                .toList();
     }
 
     /**

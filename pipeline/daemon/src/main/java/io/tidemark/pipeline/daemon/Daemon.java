@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -227,15 +228,20 @@ public final class Daemon {
         watches.add(each(LOOK_AT_FILES, this::rest));
         watches.add(each(LOOK_AT_FILES, () -> giveWay(installation)));
         if (setup.kind() == Kind.BACKGROUND) {
-            watches.add(each(
-                    LOOK_AT_FILES,
-                    () -> endIf(servers.whyNotNeeded(configuration.rules().idle()))));
+            watches.add(each(LOOK_AT_FILES, () -> endIf(servers.whyNotNeeded(idle()))));
         }
         Duration aliveEvery = systemd.aliveEvery();
         if (!aliveEvery.isZero()) {
             watches.add(each(aliveEvery, this::tellAlive));
         }
         return watches;
+    }
+
+    /** The key server may be away when the next segment comes, so a daemon that has the key stays as long as its server runs. Blocks. */
+    private Duration idle() {
+        return work.holdsKeyOfServer() && servers.isAnyRunning(configuration.dataDirectories())
+                ? ChronoUnit.FOREVER.getDuration()
+                : configuration.rules().idle();
     }
 
     private Disposable each(Duration often, Runnable look) {

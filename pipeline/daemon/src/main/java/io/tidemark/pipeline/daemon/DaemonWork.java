@@ -23,6 +23,9 @@ public interface DaemonWork extends CallHandler {
     /** Returns the parts that this work adds to {@code daemon status}, in order. */
     List<StatusReport> reports();
 
+    /** Returns whether a repository key is in memory that only a key server has otherwise. */
+    boolean holdsKeyOfServer();
+
     /** Lets no more scheduled jobs begin, and returns whether all backups have ended. The daemon asks until they have. */
     boolean finishBackups();
 

@@ -9,6 +9,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,15 @@ final class ServedServers {
             seenGone = gone;
             return gone && before ? "the servers that it worked for have stopped" : null;
         }
+    }
+
+    /** Returns whether a server runs that has called, or that is in one of these directories. Blocks. */
+    boolean isAnyRunning(List<Path> configured) {
+        Set<Path> directories = new HashSet<>(configured);
+        synchronized (this) {
+            directories.addAll(dataDirectories);
+        }
+        return directories.stream().anyMatch(ServedServers::isServed);
     }
 
     private static boolean isServed(Path dataDirectory) {

@@ -58,6 +58,11 @@ final class DaemonTest {
 
     /** Accepts every configuration except one with a repository "bad", and answers each call with exit code 0. */
     private static final class Work implements DaemonWork {
+        @Override
+        public boolean holdsKeyOfServer() {
+            return false;
+        }
+
         private final List<EffectiveConfiguration> configured = new CopyOnWriteArrayList<>();
         private volatile boolean takesBackup;
 

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.cache.CachingKeyProvider;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
@@ -81,6 +82,30 @@ public final class ConfiguredKeys {
         RootExpectation root =
                 cluster.root() == null ? RootExpectation.notConfigured() : RootExpectation.exactly(cluster.root());
         return new KeysetAccess(identities(), root, memory(events), events);
+    }
+
+    /** Takes the keys that an earlier configuration has in memory, provider by provider. They are used only while their server does not answer. */
+    public void takeOver(ConfiguredKeys before) {
+        sources.forEach((name, source) -> {
+            KeySource earlier = before.sources.get(name);
+            if (earlier != null
+                    && earlier.provider() instanceof CachingKeyProvider old
+                    && source.provider() instanceof CachingKeyProvider own) {
+                own.takeOver(old);
+            }
+        });
+        servers.takeOver(before.servers, settings.cache());
+    }
+
+    /** Returns whether a key of a configured server is in memory. */
+    public boolean holdsKeyOfServer() {
+        return sources.values().stream()
+                .anyMatch(source -> source.provider() instanceof CachingKeyProvider cache && cache.hasKeys());
+    }
+
+    /** Returns whether a key of a server that pg_tde's files name is in memory. */
+    public boolean holdsKeyOfPgTde() {
+        return servers.holdsKeyOfPgTde();
     }
 
     /** Returns what this host remembers about repositories. */
@@ -186,6 +211,11 @@ public final class ConfiguredKeys {
                 }
             }
         }
+    }
+
+    /** Creates one key, unless its server has it. */
+    public void create(String provider, String key) {
+        var unused = requireNonNull(source(provider).creator()).create(key);
     }
 
     /**

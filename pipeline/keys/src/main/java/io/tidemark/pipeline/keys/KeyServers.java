@@ -93,6 +93,26 @@ public final class KeyServers implements AutoCloseable {
                 settings, unknown -> source(settings, cache).provider());
     }
 
+    synchronized boolean holdsKeyOfPgTde() {
+        return ofPgTde.values().stream()
+                .anyMatch(provider -> provider instanceof CachingKeyProvider cache && cache.hasKeys());
+    }
+
+    /** Lets the clients of pg_tde's providers begin with the keys that those of an earlier configuration have. */
+    void takeOver(KeyServers before, KeyCacheSettings cache) {
+        Map<KeyProviderSettings, KeyProvider> earlier;
+        synchronized (before) {
+            earlier = Map.copyOf(before.ofPgTde);
+        }
+        earlier.forEach((settings, provider) -> {
+            if (provider instanceof CachingKeyProvider old
+                    && old.hasKeys()
+                    && ofPgTde(settings, cache) instanceof CachingKeyProvider own) {
+                own.takeOver(old);
+            }
+        });
+    }
+
     private synchronized <T extends ServerResources.Owner> T shared(Class<T> type, Supplier<T> making) {
         return type.cast(shared.computeIfAbsent(type, unknown -> making.get()));
     }

@@ -10,9 +10,14 @@ import io.tidemark.pipeline.keys.vault.ScriptedVault;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +36,7 @@ class KeyCacheTest {
     private final ScriptedVault vault = new ScriptedVault();
     private final TestCluster cluster = new TestCluster(1);
     private final List<KeyServers> opened = new ArrayList<>();
+    private Clock clock = Clock.systemUTC();
 
     @BeforeEach
     void initialise() {
@@ -74,6 +80,33 @@ class KeyCacheTest {
     }
 
     @Test
+    void outage_ofAnyLength_isBridgedByDefault() {
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+        clock = new Clock() {
+            @Override
+            public ZoneId getZone() {
+                return ZoneOffset.UTC;
+            }
+
+            @Override
+            public Clock withZone(ZoneId zone) {
+                return this;
+            }
+
+            @Override
+            public Instant instant() {
+                return now.get();
+            }
+        };
+        ConfiguredKeys keys = keys("5m");
+        openTenTimes(keys);
+        vault.close();
+        now.set(Instant.EPOCH.plus(Duration.ofDays(30)));
+
+        openTenTimes(keys);
+    }
+
+    @Test
     void close_ofTheServers_leavesNoKeyToUse() {
         ConfiguredKeys keys = keys("5m");
         openTenTimes(keys);
@@ -111,12 +144,7 @@ class KeyCacheTest {
 
     private ConfiguredKeys keys(String lifetime) {
         KeyServers servers = new KeyServers(
-                () -> LOOPS,
-                Schedulers.boundedElastic(),
-                TestCluster.RANDOM,
-                Map.of(),
-                () -> cluster.log,
-                Clock.systemUTC());
+                () -> LOOPS, Schedulers.boundedElastic(), TestCluster.RANDOM, Map.of(), () -> cluster.log, clock);
         opened.add(servers);
         return new ConfiguredKeys(
                 configuration(lifetime).keys(), Map.of(), TestCluster.RANDOM, Schedulers.boundedElastic(), servers);

@@ -3,11 +3,16 @@ package io.tidemark.pipeline.runtime;
 import io.tidemark.pipeline.base.config.Limits;
 import io.tidemark.pipeline.base.control.Await;
 import io.tidemark.pipeline.base.failure.DeadlinePassed;
+import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -30,6 +35,10 @@ public final class Engine {
     private final Map<String, String> environment;
     private final Supplier<String> build;
     private final NetworkThreads network = new NetworkThreads();
+
+    /** A command may use several sites. Their keys are fetched again and again until they are closed. */
+    private final Set<KeyServers> keyServers = Collections.newSetFromMap(new WeakHashMap<>());
+
     private @Nullable FileThreads files;
     private @Nullable Scheduler cpu;
     private @Nullable Scheduler storeTimer;
@@ -108,10 +117,18 @@ public final class Engine {
         return memory;
     }
 
-    /** Ends the threads. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
-    void settle(Runnable closeClients) {
+    synchronized void closeAtTheEnd(KeyServers servers) {
+        keyServers.add(servers);
+    }
+
+    private synchronized List<KeyServers> keyServers() {
+        return List.copyOf(keyServers);
+    }
+
+    /** Wipes the keys, and ends the threads. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
+    void settle() {
         Await.settle(CLEAN_UP);
-        closeClients.run();
+        keyServers().forEach(KeyServers::close);
         try {
             Await.awaitCleanUp(
                     SETTLE,

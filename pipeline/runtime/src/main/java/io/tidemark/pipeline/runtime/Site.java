@@ -263,6 +263,7 @@ public final class Site {
                     this::events,
                     clock(),
                     () -> configuration().proxy());
+            engine.closeAtTheEnd(keyServers);
         }
         return keyServers;
     }
@@ -443,6 +444,6 @@ public final class Site {
 
     /** Ends the threads of the process. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
     public void settle() {
-        engine.settle(this::closeKeyServers);
+        engine.settle();
     }
 }

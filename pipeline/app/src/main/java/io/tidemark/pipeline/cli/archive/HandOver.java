@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.archive;
 
+import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.io.IOException;
@@ -9,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives this process's call to a daemon that has only just started. It runs the same client as the launcher does. */
-final class HandOver {
+/** Gives this process's call to a daemon, such as one that has only just started. It runs the same client as the launcher does. */
+public final class HandOver {
     /** The client adds this to the daemon's exit code, unless that is larger. */
     private static final int TOLD = 100;
 
@@ -38,6 +39,15 @@ final class HandOver {
             Thread.currentThread().interrupt();
             return Optional.of(ExitCode.DEADLINE);
         }
+    }
+
+    /** Does the same with the client of this installation, for a command that a person has typed. */
+    public static Optional<ExitCode> ofOwnCall(CommandContext context, List<String> arguments) {
+        return through(client(context), arguments);
+    }
+
+    static Path client(CommandContext context) {
+        return context.installation().libraries().resolve("tidemark-client");
     }
 
     /** A client that crashes ends with none of the codes that count here. */

@@ -86,7 +86,7 @@ final class NextCall {
     }
 
     Path client() {
-        return context.installation().libraries().resolve("tidemark-client");
+        return HandOver.client(context);
     }
 
     private static Matcher launcherCall() {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import static io.tidemark.pipeline.base.control.Await.sequential;
+
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalOperations;
 import io.tidemark.pipeline.base.config.ClusterSettings;
@@ -18,6 +20,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.console.GlobalOptions;
 import io.tidemark.pipeline.cli.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.cli.restore.PromoteCommand;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.daemon.ahead.ArchiveLines;
@@ -42,7 +45,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Answers archive-push and archive-get in the daemon as the commands themselves would: with the same parser, the same texts and
+ * Answers archive-push, archive-get and promote in the daemon as the commands themselves would: with the same parser, the same texts and
  * the same exit codes. If anything is unusual, the call is declined, and the command does the work itself and reports the
  * problem.
  */
@@ -96,8 +99,31 @@ final class ServedCalls implements CallHandler {
                         fitting -> early.isEmpty() ? get(fitting, call, get, output) : fetchAhead(fitting, get, early));
             }
             case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER ->
-                declined("only archive-push and archive-get are answered");
+                call.arguments().indexOf(PromoteCommand.NAME) == 0
+                        ? promote(now, call, output)
+                        : declined("only archive-push, archive-get and promote are answered");
         };
+    }
+
+    /** The command hands its work over only if it cannot get the repository key itself. */
+    private Mono<CallOutcome> promote(Service own, Call call, CallerOutput output) {
+        Invocation invocation = PromoteCommand.handedOver(call.arguments());
+        return served(own, call, invocation, null, now -> {
+            ClusterHints hints = hints(now, call, invocation.options());
+            ClusterSettings cluster =
+                    now.configuration().cluster(invocation.options().cluster());
+            return sequential(() -> {
+                        ((PromoteCommand) invocation.verb()).runInDaemon(now.site(), cluster, hints, output);
+                        return ExitCode.DONE;
+                    })
+                    .onErrorResume(
+                            ServedCalls::isAnAnswer,
+                            failure -> Mono.fromSupplier(() -> {
+                                output.say(hints.in(ErrorText.of(failure)));
+                                return ExitCode.of(failure);
+                            }))
+                    .map(code -> new CallOutcome.Ended(code.number()));
+        });
     }
 
     /** Does the work with the daemon's own service if the caller has the same configuration, and otherwise with one for the caller's. */
@@ -110,7 +136,7 @@ final class ServedCalls implements CallHandler {
         EffectiveConfiguration asked = callers.of(call, invocation.options());
         Path file = invocation.verb() instanceof ArchiveGetCommand get
                 ? get.destination()
-                : ((ArchivePushCommand) invocation.verb()).file();
+                : invocation.verb() instanceof ArchivePushCommand push ? push.file() : null;
         Optional<Path> different = SharedPaths.firstDifferent(
                 call, asked, asked.configuration().cluster(invocation.options().cluster()), file);
         if (different.isPresent()) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.DaemonWork;
@@ -13,6 +15,7 @@ import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.CallerOutput;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJobs;
 import io.tidemark.pipeline.daemon.service.InForce;
+import io.tidemark.pipeline.daemon.service.KeysAhead;
 import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Receivers;
 import io.tidemark.pipeline.daemon.service.Service;
@@ -52,6 +55,8 @@ final class ServedWork implements DaemonWork {
     /** Is given no configuration by a daemon in the background, which watches no repository. */
     private final Notifications notifications;
 
+    private final Disposable.Swap keysAhead = Disposables.swap();
+
     private volatile @Nullable Served served;
 
     private final Sinks.One<InForce<Service>> configured = Sinks.one();
@@ -65,7 +70,8 @@ final class ServedWork implements DaemonWork {
         this.events = new RecentWarnings(daemon.events(), engine.clock());
         this.notes = new FileNotes(events);
         // The metrics are those of the daemon's own clusters, so these services do not count.
-        this.others = new OtherServices(other -> daemon.forFile(other, Occasion.SERVICE, notes), engine.files());
+        this.others = new OtherServices(
+                other -> withKeysInMemory(daemon.forFile(other, Occasion.SERVICE, notes)), engine.files());
         this.metrics = new HostMetrics(
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
         this.looking = metrics.start(engine.files());
@@ -79,7 +85,8 @@ final class ServedWork implements DaemonWork {
 
     @Override
     public void configure(EffectiveConfiguration configuration) {
-        Service next = new Service(daemon.with(configuration, Occasion.SERVICE, metrics.counting(notes)));
+        Service next =
+                new Service(withKeysInMemory(daemon.with(configuration, Occasion.SERVICE, metrics.counting(notes))));
         metrics.watch(next.site());
         if (port != null) {
             port.moveTo(configuration.configuration().daemon().metrics());
@@ -92,6 +99,7 @@ final class ServedWork implements DaemonWork {
             receivers.update(Receivers.start(next.site()));
             notifications.follow(next.site());
         }
+        keysAhead.update(KeysAhead.start(next.site()));
         Served now = served;
         if (now == null) {
             InForce<Service> first = new InForce<>(next);
@@ -102,6 +110,21 @@ final class ServedWork implements DaemonWork {
         }
     }
 
+    /** A change of the configuration during an outage of the key server must not cost the keys. */
+    private Site withKeysInMemory(Site next) {
+        Served now = served;
+        if (now != null) {
+            next.keys().takeOver(now.service().now().site().keys());
+        }
+        return next;
+    }
+
+    @Override
+    public boolean holdsKeyOfServer() {
+        Served now = served;
+        return now != null && now.service().now().site().keys().holdsKeyOfServer();
+    }
+
     @Override
     public void configurationRefused() {
         metrics.configurationRefused();
@@ -109,7 +132,11 @@ final class ServedWork implements DaemonWork {
 
     @Override
     public List<StatusReport> reports() {
-        return List.of(metrics, events);
+        return List.of(
+                metrics,
+                events,
+                () -> KeysAhead.status(
+                        requireNonNull(served).service().now().site().keys()));
     }
 
     @Override
@@ -133,6 +160,7 @@ final class ServedWork implements DaemonWork {
     @Override
     public Mono<Void> end() {
         looking.dispose();
+        keysAhead.dispose();
         if (port != null) {
             port.dispose();
         }

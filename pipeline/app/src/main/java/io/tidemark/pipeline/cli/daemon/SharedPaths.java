@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that the paths which a call uses mean the same for the daemon as for the caller. Blocks. */
 final class SharedPaths {
@@ -24,20 +25,20 @@ final class SharedPaths {
     /**
      * Returns a path under which the two see different things; empty if there is none.
      *
-     * @param file the WAL file that the call reads or writes
+     * @param file the WAL file that the call reads or writes; null for none
      */
-    static Optional<Path> firstDifferent(Call call, EffectiveConfiguration asked, ClusterSettings cluster, Path file) {
+    static Optional<Path> firstDifferent(
+            Call call, EffectiveConfiguration asked, ClusterSettings cluster, @Nullable Path file) {
         // Reception has declined the callers that cannot be seen.
         CallerView view = CallerView.of(call).orElse(null);
         if (view == null || view.isOurs()) {
             return Optional.empty();
         }
         Path data = Origin.directory(cluster.dataDirectory(), call.workingDirectory());
-        List<Path> paths = new ArrayList<>(List.of(
-                data,
-                data.resolve("pg_wal"),
-                data.resolve("pg_tde"),
-                call.workingDirectory().resolve(file).resolveSibling(".")));
+        List<Path> paths = new ArrayList<>(List.of(data, data.resolve("pg_wal"), data.resolve("pg_tde")));
+        if (file != null) {
+            paths.add(call.workingDirectory().resolve(file).resolveSibling("."));
+        }
         if (!asked.file().name().equals("/dev/null")) {
             paths.add(call.workingDirectory().resolve(asked.file().name()));
         }

@@ -1,26 +1,44 @@
 package io.tidemark.pipeline.cli.restore;
 
+import static io.tidemark.pipeline.base.control.Await.await;
+
 import io.tidemark.pipeline.archive.promotion.Promotion;
 import io.tidemark.pipeline.archive.standby.StandbyOptions.WithoutArchive;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.ClusterHints;
+import io.tidemark.pipeline.cli.archive.HandOver;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.DurationOption;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.cli.console.GlobalOptions;
+import io.tidemark.pipeline.daemon.protocol.CallerOutput;
+import io.tidemark.pipeline.keys.provider.FetchedKey;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import reactor.core.publisher.Mono;
 
 /** {@code promote}. */
 @Command(
-        name = "promote",
+        name = PromoteCommand.NAME,
         header = "Promotes a standby after it has replayed the last archived commit.",
         description =
                 "Waits until the standby on this host has replayed the last commit that a required repository has, and then promotes it. It resumes"
                         + " a paused replay, and sets recovery_min_apply_delay to 0. If it refuses, the standby keeps running. Stop the old primary first.",
         footer = {"tidemark promote", "tidemark promote --standby --prepare-only"})
 public final class PromoteCommand implements Verb {
+    public static final String NAME = "promote";
+
     @Option(names = "--standby", description = "Go on if a repository cannot be read, as archive-get --standby does.")
     boolean standby;
 
@@ -55,11 +73,13 @@ public final class PromoteCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        Promotion.Order order = new Promotion.Order(
-                standby ? WithoutArchive.GO_ON : WithoutArchive.WAIT,
-                force,
-                prepareOnly,
-                DurationOption.read("--timeout", timeout));
+        Promotion.Order order = order();
+        Optional<ExitCode> ofDaemon = !standby && !force && isKeyServerAway(context)
+                ? HandOver.ofOwnCall(context, forDaemon(context.options()))
+                : Optional.empty();
+        if (ofDaemon.isPresent()) {
+            return ofDaemon.get();
+        }
         Promotion.Result result = new Promotion(
                         context.site(),
                         context.cluster(),
@@ -68,17 +88,86 @@ public final class PromoteCommand implements Verb {
                 .run();
         if (json) {
             context.console().out().json(result);
-            return ExitCode.DONE;
-        }
-        Output out = context.console().text();
-        out.println((result.promoted() ? "promoted  at " : "ready     at ")
-                + result.replayed()
-                + (result.givenUp().isEmpty() ? ", with every commit of the required repositories" : ""));
-        result.givenUp().forEach(words -> out.println("given up  " + Printable.of(words)));
-        if (!result.givenUp().isEmpty()) {
-            out.println(
-                    "next      `tidemark check` counts the commits that were left out, and names the restore that has them");
+        } else {
+            text(result).forEach(context.console().text()::println);
         }
         return ExitCode.DONE;
+    }
+
+    private Promotion.Order order() {
+        return new Promotion.Order(
+                standby ? WithoutArchive.GO_ON : WithoutArchive.WAIT,
+                force,
+                prepareOnly,
+                DurationOption.read("--timeout", timeout));
+    }
+
+    private static List<String> text(Promotion.Result result) {
+        List<String> lines = new ArrayList<>(List.of((result.promoted() ? "promoted  at " : "ready     at ")
+                + result.replayed()
+                + (result.givenUp().isEmpty() ? ", with every commit of the required repositories" : "")));
+        result.givenUp().forEach(words -> lines.add("given up  " + Printable.of(words)));
+        if (!result.givenUp().isEmpty()) {
+            lines.add(
+                    "next      `tidemark check` counts the commits that were left out, and names the restore that has them");
+        }
+        return lines;
+    }
+
+    /** Then this process cannot read the repositories, but a daemon may still have the key. */
+    private static boolean isKeyServerAway(CommandContext context) {
+        return context.configuration().keys().needsAServer()
+                && context.site().keys().wanted().stream()
+                        .filter(wanted -> wanted.wrapper() == null)
+                        .anyMatch(wanted -> await(wanted.provider()
+                                .fetch(wanted.key())
+                                .doOnNext(FetchedKey::close)
+                                .thenReturn(false)
+                                .onErrorResume(TidemarkException.class, why -> Mono.just(why.isTransient()))));
+    }
+
+    private List<String> forDaemon(GlobalOptions options) {
+        List<String> words = new ArrayList<>(List.of(NAME, "--timeout=" + timeout));
+        Optional.ofNullable(options.config()).ifPresent(file -> words.add("--config=" + file));
+        Optional.ofNullable(options.cluster()).ifPresent(name -> words.add("--cluster=" + name));
+        options.set().forEach(setting -> words.add("--set=" + setting));
+        if (prepareOnly) {
+            words.add("--prepare-only");
+        }
+        if (json) {
+            words.add("--json");
+        }
+        return words;
+    }
+
+    /** Reads the words with which this command hands its work to the daemon. */
+    public static Invocation handedOver(List<String> words) {
+        PromoteCommand command = new PromoteCommand();
+        Function<String, List<String>> values = option -> words.stream()
+                .filter(word -> word.startsWith(option))
+                .map(word -> word.substring(option.length()))
+                .toList();
+        command.timeout = values.apply("--timeout=").get(0);
+        command.prepareOnly = words.contains("--prepare-only");
+        command.json = words.contains("--json");
+        return new Invocation(
+                command,
+                new GlobalOptions(
+                        values.apply("--config=").stream().findFirst().orElse(null),
+                        values.apply("--set="),
+                        values.apply("--cluster=").stream().findFirst().orElse(null),
+                        GlobalOptions.Verbosity.NORMAL));
+    }
+
+    /** Does the work in the daemon. Blocks. */
+    public void runInDaemon(Site site, ClusterSettings cluster, ClusterHints hints, CallerOutput output) {
+        output.say("tidemark: the key server does not answer, so the daemon does this with the key in its memory");
+        Promotion.Result result =
+                new Promotion(site, cluster, order(), line -> output.say(hints.in(Printable.of(line)))).run();
+        if (json) {
+            output.print(Json.of(result, hints));
+        } else {
+            text(result).forEach(line -> output.print(hints.in(line)));
+        }
     }
 }

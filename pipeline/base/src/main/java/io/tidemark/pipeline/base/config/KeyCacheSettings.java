@@ -6,14 +6,15 @@ import io.tidemark.pipeline.base.config.declaration.SettingType;
 import io.tidemark.pipeline.base.config.declaration.SettingValues;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How long keys of key servers are kept in memory: {@code keys.cache}.
  *
  * @param lifetime how long a key is used without asking the server again; zero switches the cache off
- * @param staleFor how much longer a key is used while the server does not answer
+ * @param staleFor how much longer a key is used while the server does not answer; null for no limit
  */
-public record KeyCacheSettings(Duration lifetime, Duration staleFor) {
+public record KeyCacheSettings(Duration lifetime, @Nullable Duration staleFor) {
     static final Setting<Duration> LIFETIME = new Setting<>(
             "keys.cache.lifetime",
             new SettingType.Time("0s", "1d"),
@@ -26,9 +27,8 @@ public record KeyCacheSettings(Duration lifetime, Duration staleFor) {
     static final Setting<Duration> STALE_FOR = new Setting<>(
             "keys.cache.stale-for",
             new SettingType.Time("0s", "7d"),
-            "1h",
             Disclosure.OPEN,
-            "How much longer than its lifetime a key is used while its server does not answer. This does not apply if the server answers"
+            "How much longer than its lifetime a key is used while its server does not answer. Without it, for as long as the outage lasts. A key is never used so if the server answers"
                     + " that it denies the key, no longer has it or has another one, nor if the server cannot prove who it is.",
             "4h");
 
@@ -39,6 +39,6 @@ public record KeyCacheSettings(Duration lifetime, Duration staleFor) {
     }
 
     static KeyCacheSettings read(SettingValues values) {
-        return new KeyCacheSettings(values.required(LIFETIME), values.required(STALE_FOR));
+        return new KeyCacheSettings(values.required(LIFETIME), values.orNull(STALE_FOR));
     }
 }

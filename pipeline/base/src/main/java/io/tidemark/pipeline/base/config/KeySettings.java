@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,5 +104,15 @@ public record KeySettings(
                 KeyCacheSettings.read(values),
                 values.numbered(TDE_KMIP_CIPHER),
                 values.numbered(TDE_VAULT_NODE));
+    }
+
+    /** Returns whether there are repository keys, and all of them are at key servers. */
+    public boolean needsAServer() {
+        List<KeyProviderSettings> daily = recipients.stream()
+                .flatMap(one -> one instanceof RecipientSettings.OfProvider of
+                        ? Stream.ofNullable(providers.get(of.provider()))
+                        : Stream.empty())
+                .toList();
+        return !daily.isEmpty() && daily.stream().noneMatch(KeyProviderSettings.FromFile.class::isInstance);
     }
 }

@@ -79,7 +79,8 @@ public final class Health {
                     concern,
                     FailureKind.KEYS,
                     problem,
-                    "restart no server with pg_tde now: it would not start. Bring the key server back first");
+                    "restart no server with pg_tde now: it would not start. Keep Tidemark's daemon running too: it archives with the keys in its memory."
+                            + " Backups and restores wait if the repository key is there. Bring the key server back first");
         } else {
             own.warn(concern, problem, concern.command("NAME") + " says more");
         }

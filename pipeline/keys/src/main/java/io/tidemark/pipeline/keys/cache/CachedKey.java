@@ -16,13 +16,15 @@ import reactor.core.Disposables;
 final class CachedKey {
     private final KeyReference reference;
     private final FetchedKey key;
+    private final Instant fetched;
     private final Instant freshUntil;
-    private final Instant staleUntil;
+    private final @Nullable Instant staleUntil;
     private final Set<EventKind> told = new HashSet<>();
     private final Disposable.Composite timers = Disposables.composite();
+    private final Disposable.Swap refreshing = Disposables.swap();
     private Instant refreshAt;
     private @Nullable Instant offlineUntil;
-    private boolean expired;
+    private volatile boolean expired;
     private boolean used;
 
     /** @param key given */
@@ -31,7 +33,16 @@ final class CachedKey {
         this.key = key;
         this.refreshAt = now.plus(refreshAfter);
         this.freshUntil = now.plus(bounds.lifetime());
-        this.staleUntil = now.plus(bounds.untilForgotten());
+        this.staleUntil = bounds.untilForgotten().map(now::plus).orElse(null);
+        this.fetched = now;
+    }
+
+    /** Returns a copy for another cache. It has the same age, and is used only while the provider does not answer. */
+    CachedKey handedOver(CacheBounds bounds) {
+        CachedKey copy = new CachedKey(reference, key.duplicate(), fetched, Duration.ZERO, bounds);
+        copy.expired = true;
+        copy.offlineUntil = offlineUntil;
+        return copy;
     }
 
     KeyReference reference() {
@@ -60,17 +71,20 @@ final class CachedKey {
 
     /**
      * Returns whether the key can be used without asking the provider: within its lifetime, or if the provider did not answer a
-     * moment ago.
+     * moment ago. If an outage may last for any time, nobody waits for the next attempt either.
      */
     boolean isUsable(Instant now) {
-        return isFresh(now) || offlineUntil != null && now.isBefore(offlineUntil) && isUsableOffline(now);
+        return isFresh(now)
+                || offlineUntil != null && (staleUntil == null || now.isBefore(offlineUntil)) && isUsableOffline(now);
     }
 
     /** Returns whether the key may be used while the provider cannot be reached. */
     boolean isUsableOffline(Instant now) {
-        return now.isBefore(staleUntil);
+        return staleUntil == null || now.isBefore(staleUntil);
     }
 
+    /** Returns null if the key is kept without a limit. */
+    @Nullable
     Instant staleUntil() {
         return staleUntil;
     }
@@ -83,11 +97,14 @@ final class CachedKey {
         return !now.isBefore(refreshAt);
     }
 
-    /** Returns whether the key was used since the last call. */
+    /**
+     * Returns whether the key is to be fetched again: if it was used since the last call, or if it is kept without a limit. Otherwise nobody would
+     * notice that the provider has withdrawn it.
+     */
     boolean takeUse() {
         boolean was = used;
         used = false;
-        return was;
+        return was || staleUntil == null;
     }
 
     /** Returns whether this event is reported for the first time. */
@@ -115,7 +132,7 @@ final class CachedKey {
         offlineUntil = null;
     }
 
-    /** Called by a timer, which works even if the clock is set back. */
+    /** Called by a timer, which works even if the clock is set back. It needs no lock. */
     void expire() {
         expired = true;
     }
@@ -125,7 +142,13 @@ final class CachedKey {
         timers.add(timer);
     }
 
+    /** Does the same for the timer that fetches the key again, and stops the one before. */
+    void ownRefresh(Disposable timer) {
+        refreshing.update(timer);
+    }
+
     void wipe() {
+        refreshing.dispose();
         timers.dispose();
         key.close();
     }

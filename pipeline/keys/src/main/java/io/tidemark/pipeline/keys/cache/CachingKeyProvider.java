@@ -1,11 +1,9 @@
 package io.tidemark.pipeline.keys.cache;
 
 import io.tidemark.pipeline.base.event.Event;
-import io.tidemark.pipeline.base.event.EventKind;
 import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
-import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
@@ -24,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscriber;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -34,8 +33,8 @@ import reactor.core.scheduler.Scheduler;
  * exactly which key is meant. A name alone never returns a key that was found in another way.
  * <li>Subscribers with the same question share one request. It is cancelled when the last of them has cancelled.
  * <li>A key that is in use is fetched again before its lifetime ends. Until then the old one is returned.
- * <li>After its lifetime a key is returned only if the provider was asked and answered {@code UNREACHABLE}, and only for a
- * limited time. If the provider says that a key is missing, denied, wrong and so on, the key is removed at once, even within
+ * <li>After its lifetime a key is returned only if the provider was asked and answered {@code UNREACHABLE}, for as long as
+ *     the bounds allow. If the provider says that a key is missing, denied, wrong and so on, the key is removed at once, even within
  * its lifetime.
  * <li>Failures are not kept. Every key that is removed is overwritten.
  * </ul>
@@ -90,6 +89,31 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
     @Override
     public KeyProvider uncached() {
         return provider;
+    }
+
+    /** Takes copies of the keys of the cache that this one replaces, so that an outage does not begin anew. The provider is asked for each. */
+    public void takeOver(CachingKeyProvider before) {
+        List<CachedKey> copies;
+        synchronized (before.lock) {
+            copies = before.kept.values().stream()
+                    .map(one -> one.handedOver(bounds))
+                    .toList();
+        }
+        synchronized (lock) {
+            for (CachedKey copy : copies) {
+                if (closed || kept.containsKey(copy.reference())) {
+                    copy.wipe();
+                } else {
+                    hold(copy, Duration.ZERO);
+                }
+            }
+        }
+    }
+
+    public boolean hasKeys() {
+        synchronized (lock) {
+            return !kept.isEmpty();
+        }
     }
 
     /** Overwrites all keys, cancels requests, and fails current and later subscribers. */
@@ -215,15 +239,22 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
         }
         Duration refreshAfter = bounds.refreshAfter(jitter);
         CachedKey cached = new CachedKey(reference, key, clock.instant(), refreshAfter, bounds);
+        hold(cached, refreshAfter);
+    }
+
+    private void hold(CachedKey cached, Duration refreshAfter) {
+        Instant staleUntil = cached.staleUntil();
         try {
-            later(cached, refreshAfter, () -> refreshIfUsed(cached));
-            later(cached, bounds.lifetime(), () -> expire(cached));
-            later(cached, bounds.untilForgotten(), () -> wipe(cached));
+            cached.ownRefresh(later(refreshAfter, () -> refreshIfUsed(cached)));
+            cached.ownTimer(later(bounds.lifetime(), cached::expire));
+            if (staleUntil != null) {
+                cached.ownTimer(later(Duration.between(clock.instant(), staleUntil), () -> wipe(cached)));
+            }
         } catch (RejectedExecutionException ended) {
             cached.wipe();
             return;
         }
-        kept.put(reference, cached);
+        kept.put(cached.reference(), cached);
         if (kept.size() > bounds.keys()) {
             Iterator<CachedKey> eldest = kept.values().iterator();
             eldest.next().wipe();
@@ -231,8 +262,8 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
         }
     }
 
-    private void later(CachedKey cached, Duration delay, Runnable task) {
-        cached.ownTimer(timers.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS));
+    private Disposable later(Duration delay, Runnable task) {
+        return timers.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void forget(KeyReference reference) {
@@ -250,12 +281,6 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
             }
         }
         begin(begun);
-    }
-
-    private void expire(CachedKey cached) {
-        synchronized (lock) {
-            cached.expire();
-        }
     }
 
     private void wipe(CachedKey cached) {
@@ -290,7 +315,7 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
     private void askAgainAfter(CachedKey cached, Duration pause) {
         cached.refreshAt(clock.instant().plus(pause));
         try {
-            later(cached, pause, () -> refreshIfUsed(cached));
+            cached.ownRefresh(later(pause, () -> refreshIfUsed(cached)));
         } catch (RejectedExecutionException ended) {
             forget(cached.reference());
         }
@@ -299,36 +324,6 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
     private KeysFailed afterClose() {
         return new KeysFailed(
                 Reason.UNREACHABLE, "key provider \"" + name() + "\" was closed while a key was asked for", null, null);
-    }
-
-    private @Nullable Event news(CachedKey cached, EventKind kind, Throwable failure) {
-        return cached.isNews(kind) ? event(kind, cached.reference(), failure).with("until", cached.staleUntil()) : null;
-    }
-
-    private Event event(EventKind kind, KeyReference reference, Throwable failure) {
-        return Event.of(kind)
-                .with("provider", name())
-                .with("key", reference.described())
-                .with("why", SystemWords.of(failure));
-    }
-
-    /** What a failure means for the cached key. */
-    private enum Verdict {
-        AGAINST_THE_KEY,
-        SERVER_AWAY,
-        NOTHING;
-
-        static Verdict of(Throwable failure) {
-            return failure instanceof KeysFailed keys ? of(keys.reason()) : NOTHING;
-        }
-
-        private static Verdict of(Reason reason) {
-            return switch (reason) {
-                case ABSENT, DENIED, AMBIGUOUS, UNNAMED, WRONG, STATE, LOST -> AGAINST_THE_KEY;
-                case UNREACHABLE -> SERVER_AWAY;
-                case UNTRUSTED, UNUSABLE -> NOTHING;
-            };
-        }
     }
 
     /** Handles the results of requests. If a request was cancelled in the meantime, its key is closed and nothing changes. */
@@ -363,7 +358,7 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
                 switch (Verdict.of(failure)) {
                     case AGAINST_THE_KEY -> {
                         if (forgetMeantBy(reference)) {
-                            event = event(CacheEvent.WITHDRAWN, reference, failure);
+                            event = CacheEvent.of(CacheEvent.WITHDRAWN, name(), reference, failure);
                         }
                     }
                     case SERVER_AWAY -> {
@@ -371,8 +366,8 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
                         if (cached != null) {
                             waiting.forEach(waiter -> copies.add(cached.use()));
                             event = cached.isFresh(clock.instant())
-                                    ? news(cached, CacheEvent.NOT_REFRESHED, failure)
-                                    : news(cached, CacheEvent.USED_OFFLINE, failure);
+                                    ? CacheEvent.news(CacheEvent.NOT_REFRESHED, name(), cached, failure)
+                                    : CacheEvent.news(CacheEvent.USED_OFFLINE, name(), cached, failure);
                         }
                     }
                     case NOTHING -> {
@@ -380,7 +375,7 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
                         if (same != null) {
                             same.endOfflineUse();
                             askAgainAfter(same, bounds.pause(jitter));
-                            event = news(same, CacheEvent.NOT_REFRESHED, failure);
+                            event = CacheEvent.news(CacheEvent.NOT_REFRESHED, name(), same, failure);
                         }
                     }
                 }
