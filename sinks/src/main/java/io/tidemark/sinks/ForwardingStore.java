@@ -3,6 +3,7 @@ package io.tidemark.sinks;
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -102,6 +103,11 @@ public abstract class ForwardingStore implements ObjectStore {
     @Override
     public Flux<LifecycleRule> lifecycle() {
         return store.lifecycle();
+    }
+
+    @Override
+    public Mono<Map<ObjectName, List<String>>> earlierVersions(String prefix) {
+        return store.earlierVersions(prefix);
     }
 
     @Override

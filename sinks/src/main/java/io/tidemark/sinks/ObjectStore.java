@@ -3,6 +3,7 @@ package io.tidemark.sinks;
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -185,6 +186,16 @@ public interface ObjectStore {
      * @return empty if there is no such rule. Fails as {@link #lifecycle}
      */
     default Mono<LockRule> defaultLock(ObjectName sample) {
+        return Mono.empty();
+    }
+
+    /**
+     * Returns what the storage service still keeps of deleted or replaced objects, as a bucket with versions does.
+     *
+     * @param prefix as for {@link #list(String)}
+     * @return the identifiers of those versions, by name; empty if this store cannot tell. Fails as {@link #lifecycle}
+     */
+    default Mono<Map<ObjectName, List<String>>> earlierVersions(String prefix) {
         return Mono.empty();
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.pipeline.plugin.PluginClient;
 import io.tidemark.pipeline.plugin.protocol.Fields;
 import io.tidemark.pipeline.tools.scratch.PostgresServer;
@@ -165,6 +166,29 @@ final class PluginCallsTest {
                 settings + "archive_mode = off\n",
                 StandardOpenOption.APPEND);
         assertThat(cluster.recovered(copy)).isEqualTo(target.state());
+    }
+
+    @Test
+    void newCluster_createsItsRepositoryKeyAtTheKms(TestEnvironment environment) throws Exception {
+        cluster.close();
+        cluster = Cluster.of(environment);
+        try (PyKmip kms = PyKmip.startedIn(environment.scratch().readable(environment.nextName()))) {
+            Path recoveryKey = cluster.directory().resolve("safe/recovery.key");
+            cluster.run("keys", "recovery-key", "--out", recoveryKey.toString());
+            cluster.withKeyAt(kms, "alice", "tidemark-shop")
+                    .withKeys(cluster.keys() + "    - { recovery: " + recoveryKey + ".pub }\n");
+            PostgresServer server = cluster.newServer(Map.of("archive_command", ""));
+            cluster.newFile("data/.check-empty-wal-archive", new byte[0]);
+            server.start();
+            try (Connection session = server.connect()) {
+                Cluster.switchSegments(session, 1);
+            }
+
+            archiveReady(start("sidecar", server.dataDirectory()), server);
+
+            assertThat(cluster.run("keys", "recipients").said())
+                    .contains("\"tidemark-shop\" of provider \"kms\": can decrypt it");
+        }
     }
 
     private static boolean isAnyReady(PostgresServer server) {

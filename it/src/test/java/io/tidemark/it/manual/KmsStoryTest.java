@@ -200,14 +200,14 @@ final class KmsStoryTest {
     /** Returns the recovery sheet. */
     private String setUp(KmsProcess kms) throws SQLException, IOException {
         List<String> commands = commands("3. Set up");
-        String sheet = must(commands.get(0));
-        must(commands.get(1));
         if (kms instanceof PyKmip pyKmip) {
-            assertThat(ended(5, commands.get(2)))
-                    .contains("give it an EC certificate")
+            assertThat(ended(5, commands.get(0)))
+                    .contains("give it an EC certificate", "--key-file")
                     .doesNotContain("TLS_RSA");
             pyKmip.restartWithEcCertificate();
         }
+        String sheet = must(commands.get(0));
+        must(commands.get(1));
         must(commands.get(2));
         try (Connection session = connect()) {
             ledger.create(session);

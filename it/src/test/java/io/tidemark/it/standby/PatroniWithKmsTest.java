@@ -317,7 +317,7 @@ final class PatroniWithKmsTest {
     private void writeConfigurationOfTheRecovery(PyKmip second) throws IOException {
         Path file = etc("db1").resolve("tidemark.yaml");
         String root = Files.readString(file).replaceFirst("(?s).*root: \"?([0-9a-f]{32}).*", "$1");
-        NODES.forEach(node -> must(node, "cd " + etc(node) + "; rm -r box.key recovery.key.* state"));
+        NODES.forEach(node -> must(node, "cd " + etc(node) + "; rm -r recovery.key.* state"));
         String yaml = PatroniNodes.block("tidemark.yaml")
                 .replaceFirst("[0-9a-f]{32}", root)
                 .replace("kms2.example.com:5696", second.host() + ":" + second.port())
@@ -347,7 +347,8 @@ final class PatroniWithKmsTest {
         assertThat(said).containsPattern("(?m)^backup 20");
         assertThat(Files.readString(etc("db1").resolve("tidemark.yaml")))
                 .contains("schedule:", "window:", "in-daemon:", "format:")
-                .doesNotContain("recovery-key");
+                .contains("provider: pg-tde")
+                .doesNotContain("recovery-key", "box");
     }
 
     private String follow(String heading) {

@@ -22,13 +22,17 @@ import io.tidemark.sinks.upload.Upload;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
@@ -310,6 +314,22 @@ public final class S3Store implements ObjectStore {
                                                 .plusHours(12)
                                                 .toDays()))
                                 .switchIfEmpty(Mono.error(refused)));
+    }
+
+    @Override
+    public Mono<Map<ObjectName, List<String>>> earlierVersions(String prefix) {
+        String keys = requests.root() + prefix;
+        return bucket.versions(keys, null, null)
+                .expand(page -> Boolean.TRUE.equals(page.isTruncated())
+                        ? bucket.versions(keys, page.nextKeyMarker(), page.nextVersionIdMarker())
+                        : Mono.empty())
+                .concatMapIterable(ListObjectVersionsResponse::versions, 1)
+                .filter(version -> !Boolean.TRUE.equals(version.isLatest()))
+                .collect(
+                        LinkedHashMap::new,
+                        (found, version) -> VersionListing.name(requests.root(), version.key())
+                                .forEach(name -> found.computeIfAbsent(name, first -> new ArrayList<>())
+                                        .add(version.versionId())));
     }
 
     /** Returns a view of this store as it was at a time, which refuses every change. The bucket must keep versions. */

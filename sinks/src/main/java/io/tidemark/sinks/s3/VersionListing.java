@@ -84,7 +84,7 @@ record VersionListing(
                 found.values().stream().filter(version -> version.id() != null).toList(), last, next);
     }
 
-    private static Stream<ObjectName> name(String root, String key) {
+    static Stream<ObjectName> name(String root, String key) {
         try {
             return Stream.of(ObjectName.of(key.substring(root.length())));
         } catch (InvalidName notOurs) {

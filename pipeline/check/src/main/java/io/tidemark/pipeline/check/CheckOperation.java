@@ -15,6 +15,7 @@ import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.check.host.CertificatesProbe;
 import io.tidemark.pipeline.check.host.ConfigurationProbe;
 import io.tidemark.pipeline.check.host.DataDirectoryProbe;
+import io.tidemark.pipeline.check.host.KeyPlaceProbe;
 import io.tidemark.pipeline.check.host.KeysProbe;
 import io.tidemark.pipeline.check.host.SpaceProbe;
 import io.tidemark.pipeline.check.host.TdeCertificatesProbe;
@@ -243,6 +244,7 @@ public final class CheckOperation {
         Mono<LocalSystem> local = state.local().cache();
         Mono<SystemIdentifier> system = local.map(LocalSystem::system);
         run.add("keyset", new KeysetProbe(cluster, site.keysets(cluster), repositories));
+        run.add("keys", new KeyPlaceProbe(site, cluster, state.server(), repositories));
         run.add("sheet", report -> repositories.get(0).examine(report, new SheetOperation(site, cluster)::examine));
         run.add("system", new AdmissionProbe(local, repositories));
         run.add(

@@ -4,7 +4,9 @@ import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.KeySettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
@@ -234,6 +236,20 @@ public final class RestoreSources implements AutoCloseable {
         RepositoryAccess access = site.repositories(cluster);
 
         return (root == null ? access : access.withRoot(root))
-                .open(settings.name(), settings.requirement(), ranges.over(site.store(cluster, settings)));
+                .open(settings.name(), settings.requirement(), ranges.over(site.store(cluster, settings)))
+                .onErrorMap(KeysFailed.class, this::withRecoveryKey);
+    }
+
+    /** A restore may be needed just when the key server is away. */
+    private KeysFailed withRecoveryKey(KeysFailed failure) {
+        KeySettings keys = site.configuration().keys();
+        return failure.isTransient() && keys.recoveryKey() == null
+                ? new KeysFailed(
+                        failure.reason(),
+                        String.valueOf(failure.getMessage()),
+                        failure.hint().map(hint -> hint + ". ").orElse("")
+                                + "If that server is lost, or you cannot wait, add --set keys.recovery-key=/PATH/recovery.key with the key from your safe",
+                        failure)
+                : failure;
     }
 }

@@ -150,7 +150,7 @@ public final class ChangedConfiguration {
         }
     }
 
-    private static boolean isReplaceable(Path file) {
+    public static boolean isReplaceable(Path file) {
         return Files.isWritable(file) && Files.isWritable(file.resolveSibling("."));
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.setup;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.base.config.BackupDefaults;
 import io.tidemark.pipeline.base.config.ClusterSettings;
@@ -15,16 +16,18 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
 import io.tidemark.pipeline.repository.stage.NewFile;
+import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.setup.keys.KeyFiles;
 import io.tidemark.pipeline.setup.keys.RecoveryKeySource;
+import io.tidemark.pipeline.setup.keys.RepositoryKeyPlace;
 import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import reactor.core.scheduler.Scheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys and the configuration that {@code setup} makes. Files that exist stay as they are, and the configuration is written last.
@@ -45,13 +48,21 @@ public final class NewInstallation {
     private static final String HEADING =
             "# Written by tidemark setup. `tidemark config reference` explains every setting.\n";
 
-    /** The settings of a KMIP server that stands in for a provider of pg_tde. The provider {@code box} is the repository key. */
-    private static final Pattern KMIP_SERVER = Pattern.compile("keys\\.provider\\.(?!box\\.)[^.]+\\.kmip\\..+");
+    /** The settings of a key server that stands in for a provider of pg_tde, or follows it. The provider {@code box} is the key file. */
+    private static final Pattern KEY_SERVER = Pattern.compile("keys\\.provider\\.(?!box\\.)[^.]+\\.(kmip|vault)\\..+");
+
+    private static final String RECIPIENT = "keys.recipients.0.";
 
     private final Path file;
     private final String cluster;
     private final ConfigurationDraft draft = new ConfigurationDraft();
     private final KeyFiles keys;
+    private final Path dataDirectory;
+
+    /** The user's settings for the repository key at pg_tde's server. They are not valid by themselves. */
+    private final Map<String, String> ofKeyServer = new LinkedHashMap<>();
+
+    private RepositoryKeyPlace repositoryKey;
 
     /**
      * @param file where the configuration goes; the keys go beside it
@@ -67,6 +78,8 @@ public final class NewInstallation {
         this.file = file;
         this.cluster = cluster;
         this.keys = new KeyFiles(file);
+        this.dataDirectory = server.dataDirectory();
+        this.repositoryKey = new RepositoryKeyPlace.InFile(KeyFiles.PROVIDER, keys.repositoryKey());
         given.forEach(this::setGiven);
         proposed(cluster, server, given).forEach(this::set);
         repository.settings().forEach((name, value) -> set("repository." + repository.name() + "." + name, value));
@@ -83,9 +96,30 @@ public final class NewInstallation {
         }
         // A new repository has no hosts with an older Tidemark.
         set("backup.format", "2");
-        set("keys.provider.box.file", repositoryKey().toString());
-        set("keys.recipients.0.provider", "box");
-        set("keys.recipients.1.recovery", publicRecoveryKey().toString());
+    }
+
+    /**
+     * Chooses the place of the repository key. Call it once.
+     *
+     * @param servers those that have pg_tde's keys
+     * @param keyFile null unless the user has asked for one
+     */
+    public void placeRepositoryKey(List<KeyServerOfPgTde> servers, @Nullable Path keyFile) {
+        if (keyFile == null && !servers.isEmpty()) {
+            repositoryKey = new RepositoryKeyPlace.AtServer(
+                    servers.get(0),
+                    requireNonNullElse(
+                            ofKeyServer.remove(RECIPIENT + "key"),
+                            RepositoryKeyPlace.nameAtAServer(cluster, dataDirectory, name -> false)));
+            ofKeyServer.forEach(this::set);
+        } else if (!ofKeyServer.isEmpty()) {
+            throw new UsageError(
+                    "--set " + ofKeyServer.keySet().iterator().next()
+                            + " is for a repository key at pg_tde's key server, and this one is in a file",
+                    "leave it out");
+        } else if (keyFile != null) {
+            repositoryKey = new RepositoryKeyPlace.InFile(KeyFiles.PROVIDER, keyFile);
+        }
     }
 
     /** Returns the settings that a new cluster gets, unless {@code --set} has given others. */
@@ -113,17 +147,28 @@ public final class NewInstallation {
     private void setGiven(String assignment) {
         int equals = assignment.indexOf('=');
         String key = assignment.substring(0, Math.max(0, equals));
+        if (Settings.of(Setting.split(key)).isPresent()
+                && (key.equals(RECIPIENT + "key")
+                        || key.startsWith(KeyServerOfPgTde.GROUP + ".")
+                                && KEY_SERVER.matcher(key).matches())) {
+            ofKeyServer.put(key, assignment.substring(equals + 1));
+            return;
+        }
         if (Settings.of(Setting.split(key)).isEmpty()
-                || key.startsWith("keys.provider.") && !KMIP_SERVER.matcher(key).matches()
+                || key.startsWith("keys.provider.") && !KEY_SERVER.matcher(key).matches()
                 || key.startsWith("keys.recipients.")) {
             throw new UsageError(
                     "setup cannot write --set " + key,
-                    "`tidemark config reference` lists the settings. For keys in a KMS, write the configuration yourself: docs/operate/kms.md");
+                    "`tidemark config reference` lists the settings. For keys in another KMS than pg_tde's, write the configuration yourself: docs/operate/kms.md");
         }
         set(key, assignment.substring(equals + 1));
     }
 
     private void set(String key, String value) {
+        set(draft, key, value);
+    }
+
+    private static void set(ConfigurationDraft draft, String key, String value) {
         draft.set(key, value, "").ifPresent(expected -> {
             throw new UsageError(key + ": expected " + expected);
         });
@@ -170,8 +215,8 @@ public final class NewInstallation {
         set(BackupDefaults.CHANGES.key(), "summaries");
     }
 
-    public Path repositoryKey() {
-        return keys.repositoryKey();
+    public RepositoryKeyPlace repositoryKey() {
+        return repositoryKey;
     }
 
     public Path publicRecoveryKey() {
@@ -184,23 +229,29 @@ public final class NewInstallation {
     }
 
     public EffectiveConfiguration.Text text() {
-        return new EffectiveConfiguration.Text(file.toString(), HEADING + draft.yaml());
+        ConfigurationDraft whole = draft.copy();
+        Map<String, String> ofKeys = new LinkedHashMap<>(repositoryKey.settings(Map.of()));
+        repositoryKey.recipient().forEach((field, value) -> ofKeys.put(RECIPIENT + field, value));
+        ofKeys.put("keys.recipients.1.recovery", publicRecoveryKey().toString());
+        ofKeys.forEach((key, value) -> set(whole, key, value));
+        return new EffectiveConfiguration.Text(file.toString(), HEADING + whole.yaml());
     }
 
-    public void makeKeys(RecoveryKeySource recovery, SecureRandom random, Scheduler files) {
+    /** @param site of this configuration. The key server is asked first, so that its refusal leaves no file behind */
+    public void makeKeys(RecoveryKeySource recovery, Site site) {
         if (recovery instanceof RecoveryKeySource.Undecided) {
             throw RecoveryKeySource.Undecided.refusal();
         }
+        repositoryKey.create(site::keys, site.random());
         try {
             keys.writeCredentials();
-            KeyFiles.createKeyIfMissing(repositoryKey(), random);
             if (recovery instanceof RecoveryKeySource.MadeElsewhere given) {
                 KeyFiles.createIfMissing(
                         publicRecoveryKey(), given.key().toPem().getBytes(StandardCharsets.US_ASCII));
             } else if (recovery instanceof RecoveryKeySource.MadeHere here) {
                 Path privateRecoveryKey = here.privateKey();
                 WritablePlace.makeDirectory(requireNonNull(privateRecoveryKey.getParent()));
-                Path made = await(new RecoveryKeyPair(random, files).make(privateRecoveryKey, null))
+                Path made = await(new RecoveryKeyPair(site.random(), site.files()).make(privateRecoveryKey, null))
                         .publicFile();
                 RecoveryKeyPlace.record(publicRecoveryKey(), privateRecoveryKey);
                 KeyFiles.createIfMissing(publicRecoveryKey(), Files.readAllBytes(made));

@@ -57,8 +57,8 @@ abstract class ConfigChange implements Verb {
             ChangedConfiguration.replace(file, after.file());
         }
         Output out = context.console().out();
-        List<String> old = before.map(ConfigChange::lines).orElse(List.of());
-        List<String> now = lines(after);
+        List<String> old = before.map(EffectiveConfiguration::givenLines).orElse(List.of());
+        List<String> now = after.givenLines();
         old.stream().filter(line -> !now.contains(line)).forEach(line -> out.println(Printable.of("- " + line)));
         now.stream().filter(line -> !old.contains(line)).forEach(line -> out.println(Printable.of("+ " + line)));
         after.remarks().forEach(context.console()::remark);
@@ -119,13 +119,6 @@ abstract class ConfigChange implements Verb {
         } catch (UsageError invalid) {
             return Optional.empty();
         }
-    }
-
-    private static List<String> lines(EffectiveConfiguration configuration) {
-        return configuration.lines().stream()
-                .filter(line -> line.origin().isGiven())
-                .map(line -> line.key() + ": " + line.shown())
-                .toList();
     }
 
     static EffectiveConfiguration read(CommandContext context, EffectiveConfiguration.Text file, List<String> set) {

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             KeysStatusCommand.class,
             KeysRotateCommand.class,
             KeysRecipientsCommand.class,
+            KeysMoveCommand.class,
             KeysPruneCommand.class,
             KeysRecoveryKeyCommand.class,
             KeysAuditCommand.class

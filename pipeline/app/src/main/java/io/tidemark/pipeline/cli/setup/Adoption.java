@@ -27,6 +27,7 @@ import io.tidemark.pipeline.setup.adoption.AdoptedInstallation;
 import io.tidemark.pipeline.setup.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.setup.adoption.AdoptionSources;
 import io.tidemark.pipeline.setup.adoption.LostParts;
+import io.tidemark.pipeline.setup.keys.RepositoryKeyPlace;
 import io.tidemark.pipeline.setup.keys.WritablePlace;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
@@ -92,12 +93,12 @@ final class Adoption {
             awaitDone(Confirmation.at(context).ask("setup", "Adopt the repository?", LostParts.UNDONE));
         }
         goOnWithout(missingFiles(installation(trust)));
-        installation(trust).makeKeys(context.site().random());
+        makeKeys(installation(trust));
         Set<String> away = new HashSet<>();
         goOnWithout(unreachable(installation(trust), away));
         away.addAll(leftOut);
         AdoptedInstallation reachable = new AdoptedInstallation(from, trust, away);
-        reachable.makeKeys(context.site().random());
+        makeKeys(reachable);
         admitThisHost(reachable);
         AdoptedInstallation taken = installation(trust);
         taken.write();
@@ -147,6 +148,12 @@ final class Adoption {
                 }
             }
         }
+    }
+
+    private void makeKeys(AdoptedInstallation installation) {
+        installation.makeKeys(
+                () -> with(installation, List.of()).site().keys(),
+                context.site().random());
     }
 
     private AdoptedInstallation installation(Trust trust) {
@@ -238,10 +245,16 @@ final class Adoption {
     private void admitThisHost(AdoptedInstallation installation) {
         CommandContext opening = with(installation, found.opening());
         HostAdmission admission = new HostAdmission(opening);
+        admission.requireKeyOfPgTdesServer(from);
         from.recipients().requireNoneRemoved(opening.site());
         boolean isRecipient = admission.isRecipient();
         if (!isRecipient) {
-            goOnWithout(admission.losingAccess(installation.ownProvider().orElse(null), leftOut));
+            goOnWithout(admission.losingAccess(
+                    installation
+                            .repositoryKey()
+                            .map(RepositoryKeyPlace::provider)
+                            .orElse(null),
+                    leftOut));
         }
         LostParts.replaceRepositories(new InitOperation(opening.site(), opening.cluster()));
         boolean hasRotated = false;

@@ -9,9 +9,7 @@ import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
-import io.tidemark.pipeline.keys.GenerationRecord;
-import io.tidemark.pipeline.keys.RecipientKey;
-import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.restore.saved.NewestSettings;
 import io.tidemark.pipeline.restore.saved.OfferedSettings;
@@ -19,12 +17,9 @@ import io.tidemark.pipeline.restore.saved.RestoredServer;
 import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.ServerChoice;
 import io.tidemark.pipeline.setup.adoption.AdoptionSources;
-import io.tidemark.pipeline.setup.adoption.KnownRecipients;
 import io.tidemark.pipeline.workflow.keys.KeysOperation;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +40,12 @@ final class AdoptionReader {
     /** @param opening the options with which a configuration opens the keyset before this host has a key of its own */
     record Found(AdoptionSources sources, NewestSettings newest, List<String> opening) {}
 
-    /** @param recoveryKey null for the one that the restore has used */
-    static Found read(CommandContext context, Path file, LocalServer server, @Nullable Path recoveryKey) {
+    /**
+     * @param recoveryKey null for the one that the restore has used
+     * @param keyFile null unless the user has asked for one
+     */
+    static Found read(
+            CommandContext context, Path file, LocalServer server, @Nullable Path recoveryKey, @Nullable Path keyFile) {
         RestoredServer restored = RestoredServer.in(server.dataDirectory());
         restored.requireSuccessor();
         EffectiveConfiguration.Text text = Files.exists(file)
@@ -90,7 +89,9 @@ final class AdoptionReader {
                         newest.settings(),
                         newest.format(),
                         reading.site().keys().publicHalfOfRecoveryKey().orElse(null),
-                        recipients(reading, cluster),
+                        new KeysOperation(reading.site(), cluster).recipients(),
+                        keyServer(reading, cluster, server),
+                        keyFile,
                         context.site().engine().environment(),
                         context.files()),
                 newest,
@@ -159,18 +160,15 @@ final class AdoptionReader {
                         && saved.getValue().equals(provider));
     }
 
-    /** Reads the repository that has the newest generation. */
-    private static KnownRecipients recipients(CommandContext reading, ClusterSettings cluster) {
-        KeysetStatus newest = Collections.max(
-                new KeysOperation(reading.site(), cluster).status(), Comparator.comparingInt(KeysetStatus::used));
-        RepositorySettings settings =
-                reading.configuration().repositories(List.of(newest.name())).get(0);
-        try (Repository repository = await(reading.site().open(cluster, settings))) {
-            return new KnownRecipients(
-                    newest.recipients().stream().map(RecipientKey::of).toList(),
-                    GenerationRecord.all(repository, reading.site().keysets(cluster), unreadable -> {}).stream()
-                            .flatMap(generation -> generation.recipients().stream())
-                            .toList());
-        }
+    /** The restored server has the settings of its providers in its own files, so they need no confirmation. */
+    private static @Nullable KeyServerOfPgTde keyServer(
+            CommandContext reading, ClusterSettings cluster, LocalServer server) {
+        return KeyServerOfPgTde.of(
+                        server.dataDirectory(),
+                        cluster.tde(),
+                        reading.configuration().keys())
+                .stream()
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.restore.saved.NewestSettings;
 import io.tidemark.pipeline.setup.adoption.AdoptedInstallation;
 import io.tidemark.pipeline.setup.adoption.AdoptionSources;
+import io.tidemark.pipeline.setup.keys.RepositoryKeyPlace;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,10 +39,10 @@ record AdoptionText(AdoptionSources from, NewestSettings newest, BiConsumer<Stri
         all.repositoryKey()
                 .ifPresent(key -> line.accept(
                         "repository key",
-                        key
-                                + (Files.exists(key)
-                                        ? ", which exists"
-                                        : " is new, and takes the place of the lost host's key file")));
+                        key.described()
+                                + (key instanceof RepositoryKeyPlace.InFile inFile && !Files.exists(inFile.file())
+                                        ? " is new, and takes the place of the lost host's key"
+                                        : "")));
         all.credentialFiles().forEach(file -> line.accept("credentials", file + ", from the environment"));
         newest.passedOver().forEach(sentence -> line.accept("WARNING", sentence));
         if (newest.hasSettings()) {

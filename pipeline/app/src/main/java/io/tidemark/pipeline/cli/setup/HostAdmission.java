@@ -7,19 +7,26 @@ import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.RecipientChoice;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
+import io.tidemark.pipeline.setup.adoption.AdoptionSources;
+import io.tidemark.pipeline.setup.adoption.LostParts;
+import io.tidemark.pipeline.setup.keys.KeyFiles;
 import io.tidemark.pipeline.workflow.keys.KeysOperation;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +64,23 @@ record HostAdmission(CommandContext context) {
                         .allMatch(choice -> known.stream().allMatch(status -> opens(choice, status.recipients())));
     }
 
+    /** A configuration that has survived may name a key server that has not. */
+    void requireKeyOfPgTdesServer(AdoptionSources from) {
+        String why = from.keepsFile() ? failingProviders().get(KeyServerOfPgTde.GROUP) : null;
+        if (why != null) {
+            ShownCommand move = from.keyServer() == null
+                    ? ShownCommand.of("keys", "move", "--key-file", new KeyFiles(from.file()).repositoryKey())
+                    : ShownCommand.of("keys", "move");
+            Path recoveryKey = context.configuration().keys().recoveryKey();
+            throw new KeysFailed(
+                    LostParts.UNDONE + ": the configured repository key is not available: " + why,
+                    "if its server is lost, make a new key with "
+                            + move.and(
+                                    "--set", "keys.recovery-key=" + Objects.toString(recoveryKey, "/PATH/recovery.key"))
+                            + ", and run this command again");
+        }
+    }
+
     private List<KeysetStatus> statuses() {
         return new KeysOperation(context.site(), context.cluster())
                 .status().stream().filter(status -> status.failure() == null).toList();
@@ -68,9 +92,9 @@ record HostAdmission(CommandContext context) {
 
     /**
      * Returns the recipients that a new generation would not have, each with a sentence. Leaves out those that the user knows of: the
-     * key file that this host's key replaces, and the providers that are left out.
+     * key file or the key at pg_tde's server that this host's key replaces, and the providers that are left out.
      *
-     * @param ownProvider the provider of this host's key file; null if it has none
+     * @param ownProvider the provider of the key that this host makes; null if it makes none
      */
     Map<String, String> losingAccess(@Nullable String ownProvider, Set<String> leftOut) {
         List<RecipientChoice> configured = context.site().keys().recipients();
@@ -80,13 +104,14 @@ record HostAdmission(CommandContext context) {
                 .orElse(List.of());
         boolean hasOneFile =
                 present.stream().filter(FileRecipient.class::isInstance).count() == 1;
+        boolean hasOwnKey = ownProvider != null
+                || context.configuration().keys().providers().containsKey(KeyServerOfPgTde.PROVIDER);
         Map<String, String> losing = new LinkedHashMap<>();
         for (Recipient recipient : present) {
             String provider =
                     recipient instanceof ProviderRecipient server ? server.key().provider() : recipient.name();
-            boolean isReplaced = recipient instanceof FileRecipient
-                    && ownProvider != null
-                    && (hasOneFile || provider.equals(ownProvider));
+            boolean isReplaced = provider.equals(KeyServerOfPgTde.PROVIDER)
+                    || recipient instanceof FileRecipient && hasOwnKey && (hasOneFile || provider.equals(ownProvider));
             if (!isReplaced
                     && !leftOut.contains("keys.provider." + provider)
                     && configured.stream().noneMatch(choice -> opens(choice, List.of(recipient)))) {

@@ -30,6 +30,14 @@ final class KeyChoices {
     @Nullable
     Path publicKey;
 
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description =
+                    "Keep the repository key in this file, which is made if it is missing. Without it, the key goes to pg_tde's KMIP server or Vault if there is one, and otherwise beside the configuration.")
+    @Nullable
+    Path keyFile;
+
     /** Whether setup may ask a question. */
     enum Person {
         ASKED,
@@ -37,7 +45,14 @@ final class KeyChoices {
     }
 
     boolean isAnyGiven() {
-        return recoveryKey != null || publicKey != null;
+        return recoveryKey != null || publicKey != null || keyFile != null;
+    }
+
+    @Nullable
+    Path keyFile(CommandContext context) {
+        return keyFile == null
+                ? null
+                : context.workingDirectory().resolve(keyFile).normalize();
     }
 
     /** Returns the private recovery key that the user has brought; null if none is named. */

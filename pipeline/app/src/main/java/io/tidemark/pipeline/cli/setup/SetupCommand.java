@@ -157,7 +157,12 @@ public final class SetupCommand implements Verb {
         Path key = keys.existingRecoveryKey(context);
         Adoption.Answers answers =
                 dryRun ? Adoption.Answers.DRY_RUN : yes ? Adoption.Answers.YES : Adoption.Answers.ASKED;
-        return new Adoption(context, adoption, answers, AdoptionReader.read(context, file, server, key)).run();
+        return new Adoption(
+                        context,
+                        adoption,
+                        answers,
+                        AdoptionReader.read(context, file, server, key, keys.keyFile(context)))
+                .run();
     }
 
     private ExitCode begin(CommandContext context, Path file) {
@@ -183,6 +188,8 @@ public final class SetupCommand implements Verb {
         if (summaries) {
             installation.useSummaries();
         }
+        CommandContext first = SetupSteps.with(context, installation.text(), List.of());
+        installation.placeRepositoryKey(new SetupSteps(first, server).keyServers(), keys.keyFile(context));
         CommandContext drafted = SetupSteps.with(context, installation.text(), List.of());
         SetupSteps steps = steps(drafted, server);
         List<Path> directories = steps.directories();
@@ -203,7 +210,7 @@ public final class SetupCommand implements Verb {
             installation.useSummaries();
             steps(context, installation.text(), server).printSettings();
         }
-        installation.makeKeys(recovery, context.site().random(), context.files());
+        installation.makeKeys(recovery, drafted.site());
         InitReport made = steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED);
         installation.write(made.root());
         steps.printSheet(made);

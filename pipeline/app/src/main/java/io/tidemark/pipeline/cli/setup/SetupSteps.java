@@ -9,7 +9,6 @@ import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.ProxySettings;
 import io.tidemark.pipeline.base.config.ReceiveRules;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
@@ -25,6 +24,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.cli.repository.InitCommand;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitOperation;
 import io.tidemark.pipeline.maintenance.init.InitReport;
@@ -47,7 +47,6 @@ import io.tidemark.pipeline.setup.PatroniSettings;
 import io.tidemark.pipeline.setup.adoption.ArchiverRetry;
 import io.tidemark.pipeline.setup.keys.RecoveryKeySource;
 import io.tidemark.pipeline.setup.keys.WritablePlace;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -188,6 +187,13 @@ final class SetupSteps {
         return !changes.isEmpty() && !server.isUnderPatroni();
     }
 
+    /** pg_tde leaves its files behind when it is uninstalled, so they count only if it is loaded. */
+    List<KeyServerOfPgTde> keyServers() {
+        return settings.hasPgTde()
+                ? KeyServerOfPgTde.of(cluster, context.configuration().keys())
+                : List.of();
+    }
+
     boolean canSummarize() {
         return settings.againstSummaries(server).isEmpty();
     }
@@ -204,27 +210,7 @@ final class SetupSteps {
                 context.effective().file().name()
                         + (installation == null ? " stays as it is" : ", for cluster " + cluster.name()));
         if (installation != null) {
-            line(
-                    "repository key",
-                    installation.repositoryKey()
-                            + (Files.exists(installation.repositoryKey()) ? ", which exists" : ""));
-            line("recovery key", requireNonNull(recovery).described());
-            ProxySettings proxy = context.configuration().proxy();
-            if (proxy != null) {
-                line(
-                        "proxy",
-                        proxy.url()
-                                + (proxy.exceptions().isEmpty()
-                                        ? ""
-                                        : ", except for " + String.join(", ", proxy.exceptions())));
-            }
-            installation.credentialFiles().forEach(file -> line("credentials", file + ", from the environment"));
-            context.effective().lines().stream()
-                    .filter(line -> line.key().matches("cluster\\.[^.]+\\.(backup\\.schedule|retention\\..*)")
-                            && line.origin().isGiven())
-                    .forEach(line ->
-                            line(line.key().contains(".retention.") ? "retention" : "schedule", explained(line)));
-            cluster.excluded().forEach(path -> line("not backed up", path + " in the data directory (backup.exclude)"));
+            new InstallationText(context).print(installation, requireNonNull(recovery));
         }
         printSettings();
     }
@@ -256,17 +242,6 @@ final class SetupSteps {
         }
         changes.forEach((name, value) -> line(
                 server.isUnderPatroni() ? "for Patroni" : "setting", name + " = '" + value.replace("'", "''") + "'"));
-    }
-
-    private String explained(EffectiveConfiguration.Line line) {
-        return switch (line.value()) {
-            case NewInstallation.SCHEDULE -> "a backup each night at 02:30, " + cluster.zone();
-            case NewInstallation.WINDOW ->
-                line.key().endsWith(".window")
-                        ? "point-in-time recovery for the last 14 days"
-                        : line.key() + ": " + line.value();
-            default -> line.key() + ": " + line.value();
-        };
     }
 
     private void line(String label, String text) {

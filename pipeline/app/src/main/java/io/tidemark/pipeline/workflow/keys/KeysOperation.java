@@ -13,6 +13,7 @@ import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.GenerationRecord;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.RecipientChoice;
+import io.tidemark.pipeline.keys.RecipientKey;
 import io.tidemark.pipeline.keys.tde.TdeDirectory;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.maintenance.change.RunMode;
@@ -31,8 +32,11 @@ import io.tidemark.pipeline.search.keys.AuditedRepository;
 import io.tidemark.pipeline.search.keys.AuditedSystem;
 import io.tidemark.pipeline.search.keys.KeyAudit;
 import io.tidemark.pipeline.search.keys.KeyStates;
+import io.tidemark.pipeline.setup.adoption.KnownRecipients;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,20 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     public List<KeysetStatus> status() {
         KeysetAccess access = site.keysets(cluster);
         return roots().stream().map(root -> KeysetStatus.of(access, root)).toList();
+    }
+
+    /** Returns who can decrypt the keyset, and who could, by the repository that has the newest generation. */
+    public KnownRecipients recipients() {
+        KeysetStatus newest = Collections.max(status(), Comparator.comparingInt(KeysetStatus::used));
+        RepositorySettings settings =
+                site.configuration().repositories(List.of(newest.name())).get(0);
+        try (Repository repository = await(site.open(cluster, settings))) {
+            return new KnownRecipients(
+                    newest.recipients().stream().map(RecipientKey::of).toList(),
+                    GenerationRecord.all(repository, site.keysets(cluster), unreadable -> {}).stream()
+                            .flatMap(generation -> generation.recipients().stream())
+                            .toList());
+        }
     }
 
     /** Returns the dates at which key servers take away the repository keys, and the principal keys of a server on this host. */
@@ -70,11 +88,15 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
     }
 
     public RotationReport rotate(Initialise.RecoveryKey recoveryKey) {
-        return withSpares(rotation().run(roots(), recoveryKey));
+        return withSpares(rotation(site.keys().recipients()).run(roots(), recoveryKey));
     }
 
     public RotationReport changeRecipients(Initialise.RecoveryKey recoveryKey) {
-        return withSpares(rotation().changeRecipients(roots(), recoveryKey));
+        return changeRecipients(site.keys().recipients(), recoveryKey);
+    }
+
+    RotationReport changeRecipients(List<RecipientChoice> recipients, Initialise.RecoveryKey recoveryKey) {
+        return withSpares(rotation(recipients).changeRecipients(roots(), recoveryKey));
     }
 
     private RotationReport withSpares(RotationReport report) {
@@ -97,6 +119,11 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
         List<KeyRoot> roots = roots();
         KeysetPruning pruning = new KeysetPruning(site.keysets(cluster));
         return mode.isDryRun() ? pruning.plan(roots) : pruning.run(roots, this::keepRecords);
+    }
+
+    /** Returns what each store still has of the generations below this one. */
+    public List<KeysetPruning.Leftovers> leftovers(int kept) {
+        return roots().stream().map(root -> KeysetPruning.leftovers(root, kept)).toList();
     }
 
     private void keepRecords(KeyRoot root, int kept) {
@@ -144,8 +171,8 @@ public record KeysOperation(Site site, ClusterSettings cluster) {
         }
     }
 
-    private KeysetRotation rotation() {
-        GenerationMaker maker = new GenerationMaker(site.keys().recipients(), site.clock());
+    private KeysetRotation rotation(List<RecipientChoice> recipients) {
+        GenerationMaker maker = new GenerationMaker(recipients, site.clock());
         return new KeysetRotation(site.keysets(cluster), maker);
     }
 

@@ -3,7 +3,9 @@ package io.tidemark.pipeline.base.config;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The configuration, together with the origin of each value.
@@ -41,6 +43,21 @@ public record EffectiveConfiguration(Configuration configuration, List<Line> lin
     public EffectiveConfiguration {
         lines = List.copyOf(lines);
         remarks = List.copyOf(remarks);
+    }
+
+    /** Returns the values that the user has given, by their keys. */
+    public Map<String, String> given() {
+        Map<String, String> values = new LinkedHashMap<>();
+        lines.stream().filter(line -> line.origin().isGiven()).forEach(line -> values.put(line.key(), line.value()));
+        return values;
+    }
+
+    /** Returns the same as lines for people. */
+    public List<String> givenLines() {
+        return lines.stream()
+                .filter(line -> line.origin().isGiven())
+                .map(line -> line.key() + ": " + line.shown())
+                .toList();
     }
 
     /** Returns the files that the settings name, such as keys, certificates and credentials. They need not exist. Blocks. */

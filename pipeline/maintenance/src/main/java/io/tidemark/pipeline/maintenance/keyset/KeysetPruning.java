@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.keyset;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import com.google.gson.annotations.SerializedName;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
@@ -9,10 +10,14 @@ import io.tidemark.pipeline.keys.GenerationStore;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.OpenedKeyset;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
+import io.tidemark.sinks.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes old generations of the keyset, once every repository has the current one, byte for byte. After that, a key that can
@@ -79,6 +84,33 @@ public final class KeysetPruning {
                     .forEach(deletion -> awaitDone(root.store().delete(ObjectNames.generation(deletion.generation()))));
         }
         return plan;
+    }
+
+    /**
+     * What a store still has of the generations that were deleted.
+     *
+     * @param versions each with its name and its version's identifier; null if the store cannot tell
+     */
+    public record Leftovers(
+            String repository, String location, @Nullable List<String> versions) {}
+
+    /** Asks a store for the earlier versions of the generations below this one, and of their spares. */
+    public static Leftovers leftovers(KeyRoot root, int kept) {
+        Pattern numbered = Pattern.compile("(?:" + ObjectNames.KEYS + "|" + ObjectNames.SPARES + ")([0-9]{8})\\..*");
+        List<String> versions = new ArrayList<>();
+        for (String prefix : List.of(ObjectNames.KEYS, ObjectNames.SPARES + "0")) {
+            var found = awaitOptional(root.store().earlierVersions(prefix).onErrorComplete(StoreException.class));
+            if (found.isEmpty()) {
+                return new Leftovers(root.name(), root.store().location(), null);
+            }
+            found.get().forEach((name, ids) -> {
+                Matcher generation = numbered.matcher(name.value());
+                if (generation.matches() && Integer.parseInt(generation.group(1)) < kept) {
+                    ids.forEach(id -> versions.add(name + " version " + id));
+                }
+            });
+        }
+        return new Leftovers(root.name(), root.store().location(), versions);
     }
 
     private record Current(KeyRoot root, int number, ByteBuffer bytes) {}

@@ -73,7 +73,10 @@ public record WalCalls(Daemon daemon, Launcher launcher, Scheduler timer, Consum
             InitOperation init = new InitOperation(site, cluster);
             if (!init.isDone()) {
                 init.requirePlaces();
-                init.run(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED, () -> {});
+                init.run(
+                        InitAdmission.Mode.REFUSE,
+                        Initialise.RecoveryKey.REQUIRED,
+                        () -> site.keys().create(made -> {}));
             }
         }
         Optional<Long> server = RunningServer.on(data);

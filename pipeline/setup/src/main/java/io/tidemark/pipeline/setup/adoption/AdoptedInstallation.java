@@ -15,13 +15,16 @@ import io.tidemark.pipeline.base.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.RecipientKey;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.repository.stage.NewFile;
 import io.tidemark.pipeline.restore.saved.OfferedSettings;
 import io.tidemark.pipeline.setup.ChangedConfiguration;
 import io.tidemark.pipeline.setup.HostZone;
 import io.tidemark.pipeline.setup.NewInstallation;
 import io.tidemark.pipeline.setup.keys.KeyFiles;
+import io.tidemark.pipeline.setup.keys.RepositoryKeyPlace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +62,8 @@ public final class AdoptedInstallation {
     private final Map<String, String> sensitive = new LinkedHashMap<>();
     private final Map<Path, RecoveryPublicKey> publicKeys = new LinkedHashMap<>();
     private final List<String> unusable;
-    private @Nullable String ownProvider;
+    private final Set<String> leftOut;
+    private @Nullable RepositoryKeyPlace ownKey;
 
     /** Whether the saved programs, SQL, addresses and files are taken. */
     public enum Trust {
@@ -71,9 +76,8 @@ public final class AdoptedInstallation {
         this.from = from;
         this.own = "cluster." + from.cluster() + ".";
         this.files = new KeyFiles(from.file());
-        from.present().lines().stream()
-                .filter(line -> line.origin().isGiven())
-                .forEach(line -> present.put(line.key(), line.value()));
+        this.leftOut = Set.copyOf(leftOut);
+        present.putAll(from.present().given());
         settings.putAll(present);
         settings.putAll(from.typed());
         // The recovery key goes back to its safe.
@@ -140,10 +144,9 @@ public final class AdoptedInstallation {
             String recipient = RECIPIENTS + "." + i + ".";
             String provider = settings.get(recipient + "provider");
             String recovery = settings.get(recipient + "recovery");
-            if (ownProvider == null
-                    && settings.containsKey("keys.provider." + provider + ".file")
-                    && !settings.containsKey(recipient + "key")) {
-                ownProvider = provider;
+            String file = settings.get("keys.provider." + provider + ".file");
+            if (ownKey == null && file != null && !settings.containsKey(recipient + "key")) {
+                ownKey = new RepositoryKeyPlace.InFile(requireNonNull(provider), Path.of(file));
             } else if (recovery != null && from.recoveryKey() != null && publicKeys.isEmpty()) {
                 publicKeys.put(Path.of(recovery), from.recoveryKey());
             }
@@ -165,8 +168,20 @@ public final class AdoptedInstallation {
             }
         }
         List<Map<String, String>> recipients = new ArrayList<>();
+        // The restored server may have another key server than the lost one, or none.
+        if (!hasAnyOf(settings.keySet(), KeyServerOfPgTde.GROUP)) {
+            if (from.recipients().atServers().stream()
+                    .anyMatch(key -> KeyServerOfPgTde.PROVIDER.equals(key.provider()))) {
+                recipients.add(newKey(KeyFiles.PROVIDER));
+            }
+            if (!(ownKey instanceof RepositoryKeyPlace.AtServer)) {
+                sensitive.keySet().removeIf(key -> isIn(key, KeyServerOfPgTde.GROUP));
+            }
+        }
         savedOnes.forEach(one -> inFile(one, saved).ifPresent(recipients::add));
-        from.recipients().atServers().forEach(key -> atServer(key, savedOnes).ifPresent(recipients::add));
+        from.recipients().atServers().stream()
+                .filter(key -> ownKey == null || !ownKey.provider().equals(key.provider()))
+                .forEach(key -> atServer(key, savedOnes).ifPresent(recipients::add));
         // The provider of a removed recipient must not be needed on this host.
         savedOnes.stream()
                 .map(one -> one.get("provider"))
@@ -174,7 +189,7 @@ public final class AdoptedInstallation {
                 .filter(provider -> !standsInForPgTde(provider))
                 .forEach(provider -> sensitive.keySet().removeIf(key -> isIn(key, "keys.provider." + provider)));
         if (recipients.isEmpty()) {
-            recipients.add(newKeyFile("box"));
+            recipients.add(newKey(KeyFiles.PROVIDER));
         }
         Optional.ofNullable(from.recoveryKey()).ifPresent(key -> publicKeys.put(files.publicRecoveryKey(), key));
         otherRecoveryKeys.forEach(
@@ -208,8 +223,9 @@ public final class AdoptedInstallation {
                 from.recipients().files().stream().anyMatch(key -> key.name().equals(provider));
         // A key at the place for a new one is that of an interrupted run, or the user has brought it back.
         boolean isLost = !isCurrent || files.repositoryKey().equals(Path.of(file));
-        if (ownProvider == null && !isGiven && isLost && (isNamed || isCurrent)) {
-            return Optional.of(newKeyFile(provider));
+        if (ownKey == null && !isGiven && isLost && (isNamed || isCurrent)) {
+            return Optional.of(
+                    isCurrent ? take(new RepositoryKeyPlace.InFile(provider, Path.of(file))) : newKey(provider));
         }
         return Optional.of(recipient).filter(any -> has(group) && (isCurrent || isGiven && isNamed));
     }
@@ -233,19 +249,18 @@ public final class AdoptedInstallation {
                 });
     }
 
-    private Map<String, String> newKeyFile(String provider) {
-        ownProvider = provider;
-        sensitive.keySet().removeIf(key -> isIn(key, "keys.provider." + provider));
-        Path file = files.repositoryKey();
-        for (int i = 2;
-                KnownRecipients.checkValue(file, null, from.files())
-                        .filter(from.recipients()::wasRemoved)
-                        .isPresent();
-                i++) {
-            file = file.resolveSibling("box-" + i + ".key");
-        }
-        settings.putIfAbsent("keys.provider." + provider + ".file", file.toString());
-        return Map.of("provider", provider);
+    /** @param ofFile the name of the provider, if the key is to be in a file */
+    private Map<String, String> newKey(String ofFile) {
+        return take(from.placeForAKey(ofFile, leftOut));
+    }
+
+    private Map<String, String> take(RepositoryKeyPlace place) {
+        ownKey = place;
+        Map<String, String> withSaved = place.settings(sensitive);
+        sensitive.keySet().removeIf(key -> isIn(key, "keys.provider." + place.provider()));
+        // What only the saved settings say, such as a further host, needs the user's confirmation.
+        withSaved.forEach((withSaved.equals(place.settings(Map.of())) ? settings : sensitive)::putIfAbsent);
+        return place.recipient();
     }
 
     private void takeSaved() {
@@ -296,13 +311,9 @@ public final class AdoptedInstallation {
         return unusable;
     }
 
-    /** Returns the provider whose key file this host makes if it is missing; empty if all repository keys are elsewhere. */
-    public Optional<String> ownProvider() {
-        return Optional.ofNullable(ownProvider);
-    }
-
-    public Optional<Path> repositoryKey() {
-        return ownProvider().map(name -> Path.of(requireNonNull(settings.get("keys.provider." + name + ".file"))));
+    /** Returns the key that this host makes if it is missing; empty if all repository keys are elsewhere. */
+    public Optional<RepositoryKeyPlace> repositoryKey() {
+        return Optional.ofNullable(ownKey);
     }
 
     public Set<Path> credentialFiles() {
@@ -344,13 +355,15 @@ public final class AdoptedInstallation {
         return new EffectiveConfiguration.Text(from.file().toString(), HEADING + draft.yaml());
     }
 
-    /** Writes the credentials, and the keys that are missing. */
-    public void makeKeys(SecureRandom random) {
+    /**
+     * Writes the credentials, and makes the keys that are missing.
+     *
+     * @param keys of this configuration
+     */
+    public void makeKeys(Supplier<ConfiguredKeys> keys, SecureRandom random) {
+        repositoryKey().ifPresent(place -> place.create(keys, random));
         try {
             files.writeCredentials();
-            if (repositoryKey().isPresent()) {
-                KeyFiles.createKeyIfMissing(repositoryKey().get(), random);
-            }
             for (Map.Entry<Path, RecoveryPublicKey> key : publicKeys.entrySet()) {
                 KeyFiles.createIfMissing(key.getKey(), key.getValue().toPem().getBytes(StandardCharsets.US_ASCII));
             }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -76,7 +77,13 @@ public record KnownRecipients(List<RecipientKey> current, List<RecipientKey> eve
                 .toList();
     }
 
-    List<RecipientKey> atServers() {
+    /** Returns whether a key of this name at a server is a recipient, or was one. */
+    public boolean hasOrHad(String name) {
+        return Stream.concat(current.stream(), ever.stream())
+                .anyMatch(key -> key.provider() != null && key.name().equals(name));
+    }
+
+    public List<RecipientKey> atServers() {
         return current.stream().filter(key -> key.provider() != null).toList();
     }
 

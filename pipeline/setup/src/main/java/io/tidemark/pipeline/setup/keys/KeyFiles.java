@@ -18,6 +18,9 @@ import java.util.TreeMap;
 
 /** The keys and credentials that {@code setup} puts beside a configuration. The methods that write block. */
 public final class KeyFiles {
+    /** The provider of a key file, unless a lost host had another name for it. */
+    public static final String PROVIDER = "box";
+
     private static final int KEY_BYTES = 32;
 
     /** The server's archive_command does not have the variables of the shell, so their values go into files. */

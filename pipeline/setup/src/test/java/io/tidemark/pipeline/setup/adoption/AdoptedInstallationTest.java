@@ -1,17 +1,20 @@
 package io.tidemark.pipeline.setup.adoption;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.keys.RecipientKey;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.repository.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.restore.saved.RestoredServer;
 import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.setup.keys.KeyFiles;
+import io.tidemark.pipeline.setup.keys.RepositoryKeyPlace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Schedulers;
@@ -44,6 +48,7 @@ final class AdoptedInstallationTest {
     private String present = "";
     private List<RecipientKey> daily = List.of(new RecipientKey("file", "daily", null, null, "0123456789"));
     private List<RecipientKey> removed = List.of();
+    private @Nullable KeyServerOfPgTde keyServer;
 
     @TempDir
     private Path etc;
@@ -71,6 +76,8 @@ final class AdoptedInstallationTest {
                         2,
                         brought,
                         known(),
+                        keyServer,
+                        null,
                         Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "hunter2"),
                         Schedulers.immediate()),
                 trust,
@@ -146,9 +153,9 @@ final class AdoptedInstallationTest {
         Path elsewhere = etc.resolve("elsewhere");
         List<String> saved = List.of("keys.provider.daily.file=" + elsewhere, "keys.recipients.0.provider=daily");
 
-        adopting(Trust.YES, saved).makeKeys(new SecureRandom());
+        adopting(Trust.YES, saved).makeKeys(() -> fail("no server is asked"), new SecureRandom());
         byte[] key = Files.readAllBytes(etc.resolve("box.key"));
-        adopting(Trust.YES, saved).makeKeys(new SecureRandom());
+        adopting(Trust.YES, saved).makeKeys(() -> fail("no server is asked"), new SecureRandom());
 
         assertThat(etc.resolve("box.key")).hasBinaryContent(key);
         assertThat(etc.toFile().list())
@@ -198,7 +205,50 @@ final class AdoptedInstallationTest {
 
         assertThat(adopting(Trust.YES, List.of("keys.provider.daily.file=" + old, "keys.recipients.0.provider=daily"))
                         .repositoryKey())
-                .contains(etc.resolve("box-2.key"));
+                .contains(new RepositoryKeyPlace.InFile("daily", etc.resolve("box-2.key")));
+    }
+
+    @Test
+    void keyAtPgTdesServer_followsTheRestoredServer_toAnotherKmsOrIntoAFile() {
+        List<String> saved = KMS.stream()
+                .filter(one -> !one.contains(".tde."))
+                .map(one -> one.replaceAll("(?<=provider[.=])kms", "pg-tde"))
+                .toList();
+        daily = List.of(atKms("pg-tde", "tidemark"));
+
+        assertThat(adopting(Trust.YES, saved).text().content())
+                .contains("provider: box")
+                .doesNotContain("pg-tde");
+
+        keyServer = new KeyServerOfPgTde(
+                "pg-tde",
+                "in Vault",
+                Map.of(
+                        "keys.provider.pg-tde.vault.address",
+                        "https://new.example.com",
+                        "keys.provider.pg-tde.vault.token-file",
+                        "/token"),
+                Map.of());
+        AdoptedInstallation atVault = adopting(Trust.YES, saved);
+        assertThat(atVault.text().content())
+                .contains("provider: pg-tde", "new.example.com")
+                .doesNotContain("kmip", "box");
+        assertThat(atVault.missing()).isEmpty();
+        List<String> withNode = List.of(
+                "keys.provider.pg-tde.vault.address=https://new.example.com",
+                "keys.provider.pg-tde.vault.nodes.0=https://theirs.example.com");
+        assertThat(adopting(Trust.YES, withNode).sensitive()).containsValue("https://theirs.example.com");
+        assertThat(settings(adopting(Trust.YES, withNode))).containsEntry("keys.recipients.0.provider", "pg-tde");
+        assertThat(adopting(Trust.NO, withNode).text().content())
+                .contains("new.example.com")
+                .doesNotContain("theirs");
+
+        daily = List.of(new RecipientKey("file", "box", null, null, "0123456789"));
+        assertThat(adopting(Trust.YES, List.of("keys.provider.box.file=/lost", "keys.recipients.0.provider=box"))
+                        .text()
+                        .content())
+                .contains("provider: pg-tde")
+                .doesNotContain("box");
     }
 
     @Test

@@ -52,6 +52,12 @@ public final class ConfigurationDraft {
         return Optional.empty();
     }
 
+    public ConfigurationDraft copy() {
+        ConfigurationDraft copy = new ConfigurationDraft();
+        copy.lines.putAll(lines);
+        return copy;
+    }
+
     /** Adds a cluster that has no settings of its own. */
     public void declare(String cluster) {
         lines.putIfAbsent("cluster." + cluster, new Line("{}", ""));
