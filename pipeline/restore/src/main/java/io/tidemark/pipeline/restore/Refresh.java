@@ -16,10 +16,8 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.keys.tde.CaptureReader;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
-import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.Systems;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -36,6 +34,7 @@ import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.saved.RestoredServer;
 import io.tidemark.pipeline.restore.server.OwnPrincipalKey;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.start.ServerStart;
@@ -46,7 +45,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -183,12 +181,8 @@ final class Refresh {
         if (!RenamedCluster.isClusterIn(root) || WalSource.isCopy(root)) {
             return;
         }
-        List<String> words = ShellLine.parse(
-                        ServerConfiguration.ofLastStart(root).getOrDefault("archive_command", ""))
-                .words();
         LocalSystem local = LocalSystem.in(root);
-        if (words.contains("--cluster=" + cluster.name())
-                || Collections.indexOfSubList(words, List.of("--cluster", cluster.name())) >= 0
+        if (RestoredServer.archivesAs(root).contains(cluster.name())
                 || (local != null
                         && !originsSystems.isEmpty()
                         && !originsSystems.contains(local.system())

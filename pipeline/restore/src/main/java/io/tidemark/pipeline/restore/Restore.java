@@ -146,7 +146,11 @@ public final class Restore implements AutoCloseable {
         }
         objections.add(new Objection(
                 Objection.Kind.OLD_HOST, new RefusedForSafety("nobody has confirmed that the old primary is stopped")));
-        return new Planned(plan, point, new OldHost(plan).signs(site.clock().instant()), List.copyOf(objections));
+        return new Planned(
+                plan,
+                point,
+                new OldHost(plan).signs(sources.cluster().name(), site.clock().instant()),
+                List.copyOf(objections));
     }
 
     /** Asks the caller about the objections that are still open. {@link #run} does that too. */

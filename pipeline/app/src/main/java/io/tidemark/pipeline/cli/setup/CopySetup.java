@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.setup;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.base.hint.ShownCommand;
@@ -24,11 +25,15 @@ import io.tidemark.pipeline.setup.ChangedConfiguration;
 import io.tidemark.pipeline.setup.LocalServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -53,46 +58,57 @@ final class CopySetup {
         return origin != null;
     }
 
+    /**
+     * What the other options of {@code setup} say.
+     *
+     * @param recoveryKey opens the repositories of a lost host's cluster of the same name
+     */
+    record Asked(
+            @Nullable Path directory,
+            @Nullable String connection,
+            @Nullable Path recoveryKey,
+            OwnCommand typed) {}
+
     /** @param mayGoOn asks the user */
-    ExitCode run(CommandContext given, @Nullable Path directory, @Nullable String connection, BooleanSupplier mayGoOn) {
+    ExitCode run(CommandContext given, Asked asked, BooleanSupplier mayGoOn) {
+        Path directory = asked.directory();
+        String connection = asked.connection();
         CommandContext context = SetupSteps.with(given, given.effective().file(), List.of());
         String name = given.options().cluster();
         if (name == null || name.equals(origin) || directory == null || (port == null) == (connection == null)) {
-            throw new UsageError(
-                    "--copy-of needs the name of the new cluster, its data directory, and either its port or its connection",
-                    "for example "
-                            + ShownCommand.of(
-                                    "setup",
-                                    "--cluster",
-                                    "staging",
-                                    "--copy-of",
-                                    requireNonNull(origin),
-                                    "--data-directory",
-                                    "/srv/staging",
-                                    "--port",
-                                    5433));
+            throw incomplete();
         }
         ClusterSettings from = context.configuration().cluster(origin);
         LocalServer server = new LocalServer(directory, connection == null ? besides(from) : connection);
+        Map<Boolean, List<String>> isPassphrase = given.options().set().stream()
+                .collect(Collectors.partitioningBy(setting -> setting.startsWith("keys.recovery-passphrase=")));
         ChangedConfiguration changed = ChangedConfiguration.addingCopy(
-                context.effective(), name, server, given.options().set());
-        for (int i = 0;
-                i < from.excluded().size()
-                        && !context.configuration().clusters().containsKey(name);
-                i++) {
-            changed.set("backup.exclude." + i, from.excluded().get(i).toString());
+                context.effective(), name, server, requireNonNull(isPassphrase.get(false)));
+        if (!context.configuration().clusters().containsKey(name)) {
+            IntStream.range(0, from.excluded().size())
+                    .forEach(i -> changed.set(
+                            "backup.exclude." + i, from.excluded().get(i).toString()));
         }
         changed.requireWritable();
         CommandContext added = SetupSteps.with(given, changed.text(), List.of());
         new ClusterPorts(added.configuration()).requireFree(added.cluster());
+        boolean isClosed = needsRecoveryKey(added, asked);
         SetupSteps.line(
                 context,
                 "plan",
-                "cluster " + name
-                        + " gets backups of its own, with the same repository key and recovery key as the others");
+                "cluster " + name + (isClosed ? " goes on with its earlier backups" : " gets backups of its own")
+                        + ", with the same repository key and recovery key as the others");
         SetupSteps.printChanges(context, changed);
         if (!mayGoOn.getAsBoolean()) {
             return ExitCode.DONE;
+        }
+        if (isClosed) {
+            List<String> opening = new ArrayList<>(requireNonNull(isPassphrase.get(true)));
+            opening.add("keys.recovery-key=" + asked.recoveryKey());
+            int generation = new HostAdmission(SetupSteps.with(given, changed.text(), opening))
+                    .admit()
+                    .generation();
+            SetupSteps.line(context, "keyset", "generation " + generation + " is for this host's keys");
         }
         InitOperation init = new InitOperation(added.site(), added.cluster());
         init.requirePlaces();
@@ -105,6 +121,42 @@ final class CopySetup {
         SetupSteps.line(added, "next", added.site().hints(from.name()).line(refresh(from, name, directory)));
         SetupSteps.line(added, "then", added.site().hints(name).line(ShownCommand.of("backup")));
         return ExitCode.DONE;
+    }
+
+    private UsageError incomplete() {
+        return new UsageError(
+                "--copy-of needs the name of the new cluster, its data directory, and either its port or its connection",
+                "for example "
+                        + ShownCommand.of(
+                                "setup",
+                                "--cluster",
+                                "staging",
+                                "--copy-of",
+                                requireNonNull(origin),
+                                "--data-directory",
+                                "/srv/staging",
+                                "--port",
+                                5433));
+    }
+
+    /** Fails if the repositories exist, this host cannot decrypt them, and the user has not brought what does. Returns whether they need the recovery key. */
+    private static boolean needsRecoveryKey(CommandContext added, Asked asked) {
+        EarlierCluster earlier = new EarlierCluster(added);
+        Optional<String> why = earlier.whyClosed();
+        if (why.isPresent() && (asked.recoveryKey() == null || added.cluster().root() == null)) {
+            OwnCommand again = asked.typed();
+            for (OwnCommand.Option option : earlier.opening()) {
+                again = option.name().equals("--recovery-key") && asked.recoveryKey() != null
+                        ? again
+                        : again.with(option);
+            }
+            throw new KeysFailed(
+                    why.get(),
+                    "to go on with those backups, take ROOT from the recovery sheet of "
+                            + added.cluster().name() + ": " + new ShownCommand(again.words()) + ". "
+                            + earlier.otherWays(asked.typed().withoutValuesOf("--recovery-key")));
+        }
+        return why.isPresent();
     }
 
     /** The copy has the origin's roles and its directory for sockets, but it runs on this host. */

@@ -18,7 +18,7 @@ final class KeyChoices {
             names = "--recovery-key",
             paramLabel = "FILE",
             description =
-                    "Where the private recovery key goes: a new file, or a directory that exists. Without it setup asks, even with --yes. With --adopt: where it is, if the restore has not used it from there.")
+                    "Where the private recovery key goes: a new file, or a directory that exists. Without it setup asks, even with --yes. With --adopt: where it is, if the restore has not used it from there. With --copy-of: the key for the backups that a lost host has left.")
     @Nullable
     Path recoveryKey;
 
@@ -42,10 +42,6 @@ final class KeyChoices {
     enum Person {
         ASKED,
         NOT_ASKED
-    }
-
-    boolean isAnyGiven() {
-        return recoveryKey != null || publicKey != null || keyFile != null;
     }
 
     @Nullable

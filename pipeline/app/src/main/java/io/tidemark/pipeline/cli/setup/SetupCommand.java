@@ -2,11 +2,14 @@ package io.tidemark.pipeline.cli.setup;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -28,7 +31,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code setup}: leads from a running server to its first backup. Each run does what is still missing. */
 @Command(
@@ -110,6 +115,10 @@ public final class SetupCommand implements Verb {
     @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
     boolean dryRun;
 
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
     @Override
     public String whatIsLeft() {
         return ": the next `tidemark setup` continues from here";
@@ -126,7 +135,7 @@ public final class SetupCommand implements Verb {
                     || repository != null
                     || endpoint != null
                     || region != null
-                    || keys.isAnyGiven()) {
+                    || keys.keyFile != null) {
                 throw new UsageError(
                         "--copy-of adds a cluster to the repositories and keys that are configured",
                         "give only --cluster, --data-directory, and --port or --connection");
@@ -136,12 +145,21 @@ public final class SetupCommand implements Verb {
                         "--copy-of is for a host that is set up, and " + file + " does not exist",
                         "name its file with --config");
             }
-            return copy.run(context, namedDirectory(context), connection, () -> mayGoOn(context));
+            return copy.run(
+                    context,
+                    new CopySetup.Asked(
+                            namedDirectory(context), connection, keys.existingRecoveryKey(context), typed()),
+                    () -> mayGoOn(context));
         }
         if (adoption.adopt) {
             return adopt(context, file);
         }
         return Files.exists(file) ? goOn(context, file) : begin(context, file);
+    }
+
+    private OwnCommand typed() {
+        return new OwnCommand(
+                requireNonNull(spec).root().commandLine().getParseResult().originalArgs());
     }
 
     private ExitCode adopt(CommandContext context, Path file) {
@@ -255,6 +273,15 @@ public final class SetupCommand implements Verb {
         changed.requireWritable();
         SetupSteps steps = steps(context, changed.text(), server);
         steps.requireFreeToAdd();
+        EarlierCluster earlier = new EarlierCluster(SetupSteps.with(context, changed.text(), List.of()));
+        earlier.whyClosed().ifPresent(why -> {
+            throw new KeysFailed(
+                    why,
+                    "if this server was restored from them, run "
+                            + ShownCommand.of(
+                                    "setup", "--adopt", "--cluster", name, "--data-directory", server.dataDirectory())
+                            + ". " + earlier.otherWays(typed()));
+        });
         steps.printChange(
                 changed, "cluster " + name + " is added, with the same repository key and recovery key as the others");
         if (!mayGoOn(context)) {

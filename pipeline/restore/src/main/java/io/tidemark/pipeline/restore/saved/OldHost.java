@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -43,10 +44,10 @@ public record OldHost(RestorePlan plan) {
     }
 
     /** Fails if a primary of this cluster runs on this host. Returns a sentence about the last sign of the old host. */
-    public String signs(Instant now) {
+    public String signs(String cluster, Instant now) {
         try {
             for (Path other : ServerSigns.dataDirectories()) {
-                if (isPrimaryOfTheCluster(other)) {
+                if (isPrimaryOf(cluster, other)) {
                     throw new RefusedForSafety(
                             "a primary of this cluster runs on this host, in " + other,
                             "for a drill, use --start in place of --take-over");
@@ -69,13 +70,15 @@ public record OldHost(RestorePlan plan) {
                 + (silence.compareTo(RECENT) < 0 ? ": IT MAY STILL BE RUNNING" : ". An idle server leaves no signs");
     }
 
-    private boolean isPrimaryOfTheCluster(Path directory) {
+    /** Production and its staging have the same system identifier, but archive under different names. */
+    private boolean isPrimaryOf(String cluster, Path directory) throws IOException {
         if (!DataDirectorySystem.read(directory)
                 .equals(Optional.of(plan.draft().system().system()))) {
             return false;
         }
         RestoredServer server = RestoredServer.in(directory);
-        return !server.isCopy() && !server.isInRecovery();
+        List<String> names = RestoredServer.archivesAs(directory);
+        return !server.isCopy() && !server.isInRecovery() && (names.isEmpty() || names.contains(cluster));
     }
 
     /** Fails if WAL has arrived since the plan was made. The server would not have its commits, and their writer may still run. */

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.ShellLine;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What a restore has left in a data directory. Its {@code restore_command} has the settings that the user typed from the recovery
@@ -34,6 +36,17 @@ public record RestoredServer(Path dataDirectory, String autoConf) {
         } catch (IOException e) {
             throw new UsageError("cannot read " + file + ": " + SystemWords.of(e), e);
         }
+    }
+
+    /** Returns the clusters that a server's {@code archive_command} names; none if it takes the default, or runs another tool. Blocks. */
+    public static List<String> archivesAs(Path dataDirectory) throws IOException {
+        List<String> words = ShellLine.parse(
+                        ServerConfiguration.ofLastStart(dataDirectory).getOrDefault("archive_command", ""))
+                .words()
+                .stream()
+                .flatMap(word -> word.startsWith("--cluster=") ? Stream.of(word.split("=", 2)) : Stream.of(word))
+                .toList();
+        return valuesIn(words, "--cluster");
     }
 
     /** Whether the server is a copy that still keeps out of its origin's archive. */
@@ -88,7 +101,11 @@ public record RestoredServer(Path dataDirectory, String autoConf) {
                 .map(AutoConf::value)
                 .orElse("");
         List<String> words = ShellLine.parse(command.replace("%%", "%")).words();
-        return IntStream.range(1, words.contains("archive-get") ? words.size() : 0)
+        return words.contains("archive-get") ? valuesIn(words, option) : List.of();
+    }
+
+    private static List<String> valuesIn(List<String> words, String option) {
+        return IntStream.range(1, words.size())
                 .filter(at -> words.get(at - 1).equals(option))
                 .mapToObj(words::get)
                 .toList();
