@@ -19,14 +19,16 @@ import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.maintenance.init.InitOperation;
+import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import io.tidemark.pipeline.restore.filling.FillingOperation;
 import io.tidemark.pipeline.restore.saved.OfferedSettings;
 import io.tidemark.pipeline.runtime.report.Printable;
-import io.tidemark.pipeline.setup.WritablePlace;
 import io.tidemark.pipeline.setup.adoption.AdoptedInstallation;
 import io.tidemark.pipeline.setup.adoption.AdoptedInstallation.Trust;
 import io.tidemark.pipeline.setup.adoption.AdoptionSources;
 import io.tidemark.pipeline.setup.adoption.LostParts;
+import io.tidemark.pipeline.setup.keys.RepositoryKeyPlace;
+import io.tidemark.pipeline.setup.keys.WritablePlace;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,10 +83,8 @@ final class Adoption {
         SetupSteps.line(
                 context,
                 "old key",
-                options.rotateKeys
-                        ? "a key that this host does not keep will not decrypt what is stored from now on"
-                                + ". If this host keeps a key at a key server, the lost host's certificate or token still gets it: revoke that, and rotate to a new key"
-                        : "the lost host's key will decrypt new backups too. For a key file, --rotate-keys prevents that, and so does a later `tidemark keys rotate`");
+                "a key that this host does not keep will not decrypt what is stored from now on"
+                        + ". If this host keeps a key at a key server, the lost host's certificate or token still gets it: revoke that");
         if (answers == Answers.DRY_RUN) {
             return ExitCode.DONE;
         }
@@ -93,12 +93,12 @@ final class Adoption {
             awaitDone(Confirmation.at(context).ask("setup", "Adopt the repository?", LostParts.UNDONE));
         }
         goOnWithout(missingFiles(installation(trust)));
-        installation(trust).makeKeys(context.site().random());
+        makeKeys(installation(trust));
         Set<String> away = new HashSet<>();
         goOnWithout(unreachable(installation(trust), away));
         away.addAll(leftOut);
         AdoptedInstallation reachable = new AdoptedInstallation(from, trust, away);
-        reachable.makeKeys(context.site().random());
+        makeKeys(reachable);
         admitThisHost(reachable);
         AdoptedInstallation taken = installation(trust);
         taken.write();
@@ -148,6 +148,12 @@ final class Adoption {
                 }
             }
         }
+    }
+
+    private void makeKeys(AdoptedInstallation installation) {
+        installation.makeKeys(
+                () -> with(installation, List.of()).site().keys(),
+                context.site().random());
     }
 
     private AdoptedInstallation installation(Trust trust) {
@@ -239,19 +245,30 @@ final class Adoption {
     private void admitThisHost(AdoptedInstallation installation) {
         CommandContext opening = with(installation, found.opening());
         HostAdmission admission = new HostAdmission(opening);
+        admission.requireKeyOfPgTdesServer(from);
+        from.recipients().requireNoneRemoved(opening.site());
         boolean isRecipient = admission.isRecipient();
         if (!isRecipient) {
-            goOnWithout(admission.losingAccess(installation.ownProvider().orElse(null), leftOut));
+            goOnWithout(admission.losingAccess(
+                    installation
+                            .repositoryKey()
+                            .map(RepositoryKeyPlace::provider)
+                            .orElse(null),
+                    leftOut));
         }
         LostParts.replaceRepositories(new InitOperation(opening.site(), opening.cluster()));
+        boolean hasRotated = false;
         if (!isRecipient) {
+            RotationReport report = admission.admit();
+            hasRotated = report.outcome() == RotationReport.Outcome.ROTATED;
             SetupSteps.line(
                     context,
                     "keyset",
-                    "generation " + admission.admit()
-                            + " is for this host's keys. Other nodes of the cluster need copies of them");
+                    "generation " + report.generation() + " is for this host's keys"
+                            + (hasRotated ? ", and has a new key for all that is stored from now on" : "")
+                            + ". Other nodes of the cluster need this host's configuration and key files");
         }
-        if (options.rotateKeys) {
+        if (options.rotateKeys && !hasRotated) {
             SetupSteps.line(
                     context,
                     "keyset",

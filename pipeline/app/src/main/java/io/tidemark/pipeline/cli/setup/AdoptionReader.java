@@ -3,13 +3,13 @@ package io.tidemark.pipeline.cli.setup;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
-import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.RepositorySettings;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.restore.saved.NewestSettings;
 import io.tidemark.pipeline.restore.saved.OfferedSettings;
@@ -40,8 +40,12 @@ final class AdoptionReader {
     /** @param opening the options with which a configuration opens the keyset before this host has a key of its own */
     record Found(AdoptionSources sources, NewestSettings newest, List<String> opening) {}
 
-    /** @param recoveryKey null for the one that the restore has used */
-    static Found read(CommandContext context, Path file, LocalServer server, @Nullable Path recoveryKey) {
+    /**
+     * @param recoveryKey null for the one that the restore has used
+     * @param keyFile null unless the user has asked for one
+     */
+    static Found read(
+            CommandContext context, Path file, LocalServer server, @Nullable Path recoveryKey, @Nullable Path keyFile) {
         RestoredServer restored = RestoredServer.in(server.dataDirectory());
         restored.requireSuccessor();
         EffectiveConfiguration.Text text = Files.exists(file)
@@ -85,8 +89,11 @@ final class AdoptionReader {
                         newest.settings(),
                         newest.format(),
                         reading.site().keys().publicHalfOfRecoveryKey().orElse(null),
-                        recoveryIds(reading, cluster),
-                        context.site().engine().environment()),
+                        new KeysOperation(reading.site(), cluster).recipients(),
+                        keyServer(reading, cluster, server),
+                        keyFile,
+                        context.site().engine().environment(),
+                        context.files()),
                 newest,
                 opening);
     }
@@ -153,12 +160,15 @@ final class AdoptionReader {
                         && saved.getValue().equals(provider));
     }
 
-    private static List<String> recoveryIds(CommandContext reading, ClusterSettings cluster) {
-        return new KeysOperation(reading.site(), cluster)
-                .status().stream()
-                        .flatMap(status -> status.recipients().stream())
-                        .filter(RecoveryRecipient.class::isInstance)
-                        .map(recipient -> ((RecoveryRecipient) recipient).id())
-                        .toList();
+    /** The restored server has the settings of its providers in its own files, so they need no confirmation. */
+    private static @Nullable KeyServerOfPgTde keyServer(
+            CommandContext reading, ClusterSettings cluster, LocalServer server) {
+        return KeyServerOfPgTde.of(
+                        server.dataDirectory(),
+                        cluster.tde(),
+                        reading.configuration().keys())
+                .stream()
+                .findFirst()
+                .orElse(null);
     }
 }

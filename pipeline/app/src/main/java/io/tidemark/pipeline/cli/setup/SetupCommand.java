@@ -2,12 +2,14 @@ package io.tidemark.pipeline.cli.setup;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
-import static io.tidemark.pipeline.base.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -21,14 +23,17 @@ import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.NewInstallation;
 import io.tidemark.pipeline.setup.RepositoryAddress;
 import io.tidemark.pipeline.setup.ServerChoice;
-import io.tidemark.pipeline.setup.WritablePlace;
+import io.tidemark.pipeline.setup.keys.RecoveryKeySource;
+import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code setup}: leads from a running server to its first backup. Each run does what is still missing. */
 @Command(
@@ -69,13 +74,8 @@ public final class SetupCommand implements Verb {
     @Nullable
     String region;
 
-    @Option(
-            names = "--recovery-key",
-            paramLabel = "FILE",
-            description =
-                    "Where the private recovery key goes: a new file, or a directory that exists. Without it setup asks; with --yes it goes beside the configuration. With --adopt: where it is, if the restore has not used it from there.")
-    @Nullable
-    Path recoveryKey;
+    @Mixin
+    KeyChoices keys = new KeyChoices();
 
     @Option(
             names = "--data-directory",
@@ -115,6 +115,10 @@ public final class SetupCommand implements Verb {
     @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
     boolean dryRun;
 
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
     @Override
     public String whatIsLeft() {
         return ": the next `tidemark setup` continues from here";
@@ -131,7 +135,7 @@ public final class SetupCommand implements Verb {
                     || repository != null
                     || endpoint != null
                     || region != null
-                    || recoveryKey != null) {
+                    || keys.keyFile != null) {
                 throw new UsageError(
                         "--copy-of adds a cluster to the repositories and keys that are configured",
                         "give only --cluster, --data-directory, and --port or --connection");
@@ -141,12 +145,21 @@ public final class SetupCommand implements Verb {
                         "--copy-of is for a host that is set up, and " + file + " does not exist",
                         "name its file with --config");
             }
-            return copy.run(context, namedDirectory(context), connection, () -> mayGoOn(context));
+            return copy.run(
+                    context,
+                    new CopySetup.Asked(
+                            namedDirectory(context), connection, keys.existingRecoveryKey(context), typed()),
+                    () -> mayGoOn(context));
         }
         if (adoption.adopt) {
             return adopt(context, file);
         }
         return Files.exists(file) ? goOn(context, file) : begin(context, file);
+    }
+
+    private OwnCommand typed() {
+        return new OwnCommand(
+                requireNonNull(spec).root().commandLine().getParseResult().originalArgs());
     }
 
     private ExitCode adopt(CommandContext context, Path file) {
@@ -159,10 +172,15 @@ public final class SetupCommand implements Verb {
             throw new UsageError("--adopt takes the settings that a backup has saved", "leave out --summaries");
         }
         LocalServer server = LocalServer.find(namedDirectory(context), connection);
-        Path key = recoveryKey == null ? null : context.workingDirectory().resolve(recoveryKey);
+        Path key = keys.existingRecoveryKey(context);
         Adoption.Answers answers =
                 dryRun ? Adoption.Answers.DRY_RUN : yes ? Adoption.Answers.YES : Adoption.Answers.ASKED;
-        return new Adoption(context, adoption, answers, AdoptionReader.read(context, file, server, key)).run();
+        return new Adoption(
+                        context,
+                        adoption,
+                        answers,
+                        AdoptionReader.read(context, file, server, key, keys.keyFile(context)))
+                .run();
     }
 
     private ExitCode begin(CommandContext context, Path file) {
@@ -188,12 +206,15 @@ public final class SetupCommand implements Verb {
         if (summaries) {
             installation.useSummaries();
         }
+        CommandContext first = SetupSteps.with(context, installation.text(), List.of());
+        installation.placeRepositoryKey(new SetupSteps(first, server).keyServers(), keys.keyFile(context));
         CommandContext drafted = SetupSteps.with(context, installation.text(), List.of());
         SetupSteps steps = steps(drafted, server);
         List<Path> directories = steps.directories();
         directories.forEach(WritablePlace::require);
-        Path privateKey = Files.exists(installation.publicRecoveryKey()) ? null : privateKey(context, file);
-        steps.printPlan(installation, privateKey);
+        RecoveryKeySource recovery =
+                keys.recoveryKey(drafted, installation, dryRun ? KeyChoices.Person.NOT_ASKED : KeyChoices.Person.ASKED);
+        steps.printPlan(installation, recovery);
         boolean offers = !yes && Summaries.isUndecided(drafted) && steps.canSummarize();
         if (offers) {
             Summaries.offer(context, dryRun ? "add --summaries" : "answer \"" + Summaries.ANSWER + "\" in place of y");
@@ -207,7 +228,7 @@ public final class SetupCommand implements Verb {
             installation.useSummaries();
             steps(context, installation.text(), server).printSettings();
         }
-        installation.makeKeys(privateKey, context.site().random(), context.files());
+        installation.makeKeys(recovery, drafted.site());
         InitReport made = steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED);
         installation.write(made.root());
         steps.printSheet(made);
@@ -252,6 +273,15 @@ public final class SetupCommand implements Verb {
         changed.requireWritable();
         SetupSteps steps = steps(context, changed.text(), server);
         steps.requireFreeToAdd();
+        EarlierCluster earlier = new EarlierCluster(SetupSteps.with(context, changed.text(), List.of()));
+        earlier.whyClosed().ifPresent(why -> {
+            throw new KeysFailed(
+                    why,
+                    "if this server was restored from them, run "
+                            + ShownCommand.of(
+                                    "setup", "--adopt", "--cluster", name, "--data-directory", server.dataDirectory())
+                            + ". " + earlier.otherWays(typed()));
+        });
         steps.printChange(
                 changed, "cluster " + name + " is added, with the same repository key and recovery key as the others");
         if (!mayGoOn(context)) {
@@ -332,26 +362,6 @@ public final class SetupCommand implements Verb {
         RepositoryAddress address = RepositoryAddress.parse(text, context.workingDirectory());
         address = endpoint == null ? address : address.with("endpoint", endpoint);
         return region == null ? address : address.with("region", region);
-    }
-
-    private Path privateKey(CommandContext context, Path configuration) {
-        Path beside = configuration.resolveSibling("recovery.key");
-        Path named = recoveryKey;
-        if (named == null && !yes && !dryRun) {
-            named = awaitOptional(Confirmation.at(context)
-                            .line(
-                                    "The recovery key decrypts all backups if this host is lost, so it belongs in a safe.\nWhere should it be written? ["
-                                            + beside + "] "))
-                    .filter(answer -> !answer.isEmpty())
-                    .map(Path::of)
-                    .orElse(null);
-        }
-        Path key = named == null
-                ? beside
-                : context.workingDirectory().resolve(named).normalize();
-        key = Files.isDirectory(key) ? key.resolve("recovery.key") : key;
-        WritablePlace.requireForRecoveryKey(key, configuration.resolveSibling("recovery.key.pub"));
-        return key;
     }
 
     private boolean mayGoOn(CommandContext context) {

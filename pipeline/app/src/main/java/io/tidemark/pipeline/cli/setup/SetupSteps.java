@@ -3,12 +3,12 @@ package io.tidemark.pipeline.cli.setup;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.ProxySettings;
 import io.tidemark.pipeline.base.config.ReceiveRules;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
@@ -24,6 +24,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.cli.repository.InitCommand;
+import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitOperation;
 import io.tidemark.pipeline.maintenance.init.InitReport;
@@ -43,9 +44,9 @@ import io.tidemark.pipeline.setup.ChangedConfiguration;
 import io.tidemark.pipeline.setup.LocalServer;
 import io.tidemark.pipeline.setup.NewInstallation;
 import io.tidemark.pipeline.setup.PatroniSettings;
-import io.tidemark.pipeline.setup.WritablePlace;
 import io.tidemark.pipeline.setup.adoption.ArchiverRetry;
-import java.nio.file.Files;
+import io.tidemark.pipeline.setup.keys.RecoveryKeySource;
+import io.tidemark.pipeline.setup.keys.WritablePlace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -186,6 +187,13 @@ final class SetupSteps {
         return !changes.isEmpty() && !server.isUnderPatroni();
     }
 
+    /** pg_tde leaves its files behind when it is uninstalled, so they count only if it is loaded. */
+    List<KeyServerOfPgTde> keyServers() {
+        return settings.hasPgTde()
+                ? KeyServerOfPgTde.of(cluster, context.configuration().keys())
+                : List.of();
+    }
+
     boolean canSummarize() {
         return settings.againstSummaries(server).isEmpty();
     }
@@ -195,36 +203,14 @@ final class SetupSteps {
     }
 
     /** @param installation null if the configuration exists */
-    void printPlan(@Nullable NewInstallation installation, @Nullable Path privateKey) {
+    void printPlan(@Nullable NewInstallation installation, @Nullable RecoveryKeySource recovery) {
         printPlaces();
         line(
                 "configuration",
                 context.effective().file().name()
                         + (installation == null ? " stays as it is" : ", for cluster " + cluster.name()));
         if (installation != null) {
-            line(
-                    "repository key",
-                    installation.repositoryKey()
-                            + (Files.exists(installation.repositoryKey()) ? ", which exists" : ""));
-            line(
-                    "recovery key",
-                    privateKey == null ? "the one of " + installation.publicRecoveryKey() : privateKey.toString());
-            ProxySettings proxy = context.configuration().proxy();
-            if (proxy != null) {
-                line(
-                        "proxy",
-                        proxy.url()
-                                + (proxy.exceptions().isEmpty()
-                                        ? ""
-                                        : ", except for " + String.join(", ", proxy.exceptions())));
-            }
-            installation.credentialFiles().forEach(file -> line("credentials", file + ", from the environment"));
-            context.effective().lines().stream()
-                    .filter(line -> line.key().matches("cluster\\.[^.]+\\.(backup\\.schedule|retention\\..*)")
-                            && line.origin().isGiven())
-                    .forEach(line ->
-                            line(line.key().contains(".retention.") ? "retention" : "schedule", explained(line)));
-            cluster.excluded().forEach(path -> line("not backed up", path + " in the data directory (backup.exclude)"));
+            new InstallationText(context).print(installation, requireNonNull(recovery));
         }
         printSettings();
     }
@@ -258,17 +244,6 @@ final class SetupSteps {
                 server.isUnderPatroni() ? "for Patroni" : "setting", name + " = '" + value.replace("'", "''") + "'"));
     }
 
-    private String explained(EffectiveConfiguration.Line line) {
-        return switch (line.value()) {
-            case NewInstallation.SCHEDULE -> "a backup each night at 02:30, " + cluster.zone();
-            case NewInstallation.WINDOW ->
-                line.key().endsWith(".window")
-                        ? "point-in-time recovery for the last 14 days"
-                        : line.key() + ": " + line.value();
-            default -> line.key() + ": " + line.value();
-        };
-    }
-
     private void line(String label, String text) {
         line(context, label, text);
     }
@@ -280,7 +255,7 @@ final class SetupSteps {
     InitReport makeRepository(InitAdmission.Mode mode, Initialise.RecoveryKey recoveryKey) {
         InitOperation init = new InitOperation(context.site(), cluster);
         init.requirePlaces();
-        repositoryDirectories().forEach(NewInstallation::makeDirectory);
+        repositoryDirectories().forEach(WritablePlace::makeDirectory);
         InitReport made = init.run(mode, recoveryKey, () -> {});
         InitCommand.warnOfLifecycle(context, init);
         return made;

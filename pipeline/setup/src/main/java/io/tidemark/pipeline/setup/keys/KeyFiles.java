@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.setup;
+package io.tidemark.pipeline.setup.keys;
 
 import static java.util.Objects.requireNonNull;
 
@@ -18,6 +18,9 @@ import java.util.TreeMap;
 
 /** The keys and credentials that {@code setup} puts beside a configuration. The methods that write block. */
 public final class KeyFiles {
+    /** The provider of a key file, unless a lost host had another name for it. */
+    public static final String PROVIDER = "box";
+
     private static final int KEY_BYTES = 32;
 
     /** The server's archive_command does not have the variables of the shell, so their values go into files. */
@@ -68,7 +71,7 @@ public final class KeyFiles {
     }
 
     public void writeCredentials() throws IOException {
-        NewInstallation.makeDirectory(requireNonNull(configuration.getParent()));
+        WritablePlace.makeDirectory(requireNonNull(configuration.getParent()));
         for (Map.Entry<Path, String> credential : credentials.entrySet()) {
             // No configuration names these files yet. An earlier run may have failed with a mistyped key.
             Files.deleteIfExists(credential.getKey());
