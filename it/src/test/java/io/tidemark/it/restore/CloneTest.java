@@ -111,6 +111,16 @@ final class CloneTest {
                 .contains("only the branch that was stored first was searched");
         assertThat(cluster.recovered("kept")).isEqualTo(production.last().state());
         assertThat(answers.info()).contains("archives nothing yet").doesNotContain("prod: OK");
+
+        Answers.promote(server, production);
+        try (Connection session = server.connect()) {
+            production.write(session, 2);
+            Cluster.archiveEverything(session);
+        }
+        String label = Cluster.label(cluster.backup(server));
+        answers.expireAllBut(1);
+        assertThat(answers.backups()).containsExactly(label);
+        assertThat(cluster.recovered("later")).isEqualTo(production.last().state());
     }
 
     @Test

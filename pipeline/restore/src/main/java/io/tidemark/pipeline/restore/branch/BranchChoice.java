@@ -132,7 +132,7 @@ public final class BranchChoice {
     /** The WAL between the conflict and the backup is gone, so only the backup's own branch can be restored from it. */
     private void requireBackupsBranch(List<BranchName> asked) {
         Conflict open = openConflict().orElse(null);
-        if (asked.stream().anyMatch(name -> !isStored(name))) {
+        if (asked.stream().anyMatch(name -> !isKeptAndLeft(name) && !isStored(name))) {
             throw new BackupElsewhere("backup " + backup.label() + " was made on another branch of WAL");
         }
         if (open != null && asked.isEmpty()) {
@@ -143,6 +143,14 @@ public final class BranchChoice {
                     (open.stored() == null ? "" : "--branch " + open.stored() + " restores it. To decide for good, ")
                             + open.remedy()));
         }
+    }
+
+    /** Whether a person has kept this branch, and the backup was taken after the promotion that had to follow. */
+    private boolean isKeptAndLeft(BranchName name) {
+        return name.timeline().compareTo(backup.timeline()) < 0
+                && system.conflictOn(name.timeline())
+                        .filter(one -> one.isDecided() && one.refused().equals(name))
+                        .isPresent();
     }
 
     private boolean isStored(BranchName name) {
