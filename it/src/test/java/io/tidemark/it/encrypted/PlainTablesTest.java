@@ -6,11 +6,14 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.tools.scratch.Programs;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,7 +59,7 @@ final class PlainTablesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"outside", "included"})
+    @ValueSource(strings = {"outside", "included", "command line"})
     void copy_encryptsNewTables_whereverTheOriginHasItsSettings(String place, TestEnvironment environment)
             throws Exception {
         try (LiveCluster live = new LiveCluster(environment).withKeys().withEncryptedWal()) {
@@ -78,11 +81,16 @@ final class PlainTablesTest {
                 Files.delete(main);
                 Files.createSymbolicLink(main, elsewhere);
                 cluster.expectWarning("postgresql.conf is a link");
+            } else if (place.equals("command line")) {
+                elsewhere = cluster.newFile("unused.conf", new byte[0]);
             } else {
                 elsewhere = cluster.newFile("tde.conf", encrypting.getBytes(StandardCharsets.UTF_8));
                 Files.writeString(main, "include_if_exists '" + elsewhere + "'\n", StandardOpenOption.APPEND);
             }
             live.server.start();
+            if (place.equals("command line")) {
+                restartWith(live, encrypting.replace(" = ", "=").replaceAll("(.+)\n", " -c $1"));
+            }
             cluster.backup(live.server);
             live.server.stop();
             Files.delete(elsewhere);
@@ -100,5 +108,25 @@ final class PlainTablesTest {
             }
             LiveCluster.requireNoPlaintext(copy.dataDirectory());
         }
+    }
+
+    /** A restart takes the options of the last start from a file. */
+    private static void restartWith(LiveCluster live, String options) throws IOException {
+        Cluster cluster = live.cluster;
+        Path data = live.server.dataDirectory();
+        Path last = data.resolve("postmaster.opts");
+        Files.writeString(last, Files.readString(last).strip() + options + "\n");
+        Programs.Outcome restarted = cluster.programs()
+                .run(
+                        List.of(
+                                cluster.postgres(cluster.major())
+                                        .resolve("bin/pg_ctl")
+                                        .toString(),
+                                "restart",
+                                "--pgdata=" + data,
+                                "--log=" + cluster.directory().resolve("log/restarted.log")),
+                        cluster.directory(),
+                        Duration.ofMinutes(1));
+        assertThat(restarted.succeeded()).as(restarted.said()).isTrue();
     }
 }

@@ -91,6 +91,7 @@ final class OnlineFinalCheck implements FinalCheck {
                 reading.headerFiles().tablespaceMap(),
                 server.directoryMode(),
                 keys.libraries(),
+                server.encrypting(),
                 null);
     }
 

@@ -61,6 +61,10 @@ public record OnlineServer(
                     + "'pg_tde.wal_encrypt','port','summarize_wal','wal_log_hints','"
                     + String.join("','", NeededFiles.SETTINGS) + "'";
 
+    /** No file has them if they are on the command line, as in many containers. */
+    private static final List<String> ENCRYPTING =
+            List.of("default_table_access_method", "pg_tde.cipher", "pg_tde.enforce_encryption");
+
     private static final String STATE =
             "select pg_is_in_recovery() as standby, extract(epoch from pg_postmaster_start_time()) as started";
 
@@ -76,7 +80,8 @@ public record OnlineServer(
      * @param identified answer of the replication connection to the same server
      */
     static Mono<OnlineServer> ask(PostgresConnection sql, SystemIdentification identified) {
-        return sql.query("select name, setting from pg_settings where name in (" + ASKED + ")")
+        return sql.query("select name, setting from pg_settings where name in (" + ASKED
+                        + ") or source = 'command line' and name in ('" + String.join("','", ENCRYPTING) + "')")
                 .zipWhen(settings -> sql.query(STATE))
                 .flatMap(both -> sql.query(
                                 "select distinct sourcefile from pg_settings where sourcefile is not null order by 1")
@@ -148,6 +153,13 @@ public record OnlineServer(
         return setting("shared_preload_libraries")
                 .filter(libraries -> !libraries.isBlank())
                 .orElse(null);
+    }
+
+    /** Returns the settings for encryption that the server has got on its command line, as lines of a configuration file. */
+    List<String> encrypting() {
+        return ENCRYPTING.stream()
+                .flatMap(name -> setting(name).map(value -> name + " = " + value).stream())
+                .toList();
     }
 
     /** Whether the server has loaded pg_tde, as far as the role can see. */

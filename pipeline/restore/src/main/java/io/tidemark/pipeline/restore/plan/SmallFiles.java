@@ -102,6 +102,7 @@ final class SmallFiles {
     List<String> configurationOfOrigin() {
         List<String> texts = new ArrayList<>(await(configuration()));
         texts.add(survey.hasAutoConf() ? texts.size() - 1 : texts.size(), ofOrigin);
+        texts.add(String.join("\n", draft.backup().encrypting()));
         return texts;
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.CaptureName;
 import io.tidemark.pipeline.repository.catalog.layout.Node;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ public sealed interface ManifestLine {
      * @param tablespaceMap content of PostgreSQL's file tablespace_map; null if the server gave none
      * @param directoryMode permissions of the data directory
      * @param libraries the setting {@code shared_preload_libraries}; null if no server was running, or if it was empty and pg_tde had left no key files
+     * @param encrypting the settings for encryption that the server had on its command line, as lines of a configuration file
      * @param lastRecord where the record begins that ends at {@code stop}, if a standby's backup has its last segment as a file; otherwise
      *     null
      */
@@ -69,9 +71,11 @@ public sealed interface ManifestLine {
             @Nullable String tablespaceMap,
             FileMode directoryMode,
             @Nullable String libraries,
+            List<String> encrypting,
             @Nullable Lsn lastRecord)
             implements ManifestLine {
         public Header {
+            encrypting = List.copyOf(encrypting);
             if (lastRecord != null && (lastRecord.isBefore(redo) || !lastRecord.isBefore(stop.lsn()))) {
                 throw new IllegalArgumentException(
                         "the last record of backup " + label + ", at " + lastRecord + ", is not in its WAL");
@@ -115,6 +119,7 @@ public sealed interface ManifestLine {
                     tablespaceMap,
                     directoryMode,
                     null,
+                    List.of(),
                     null);
         }
 
@@ -135,6 +140,7 @@ public sealed interface ManifestLine {
                     tablespaceMap,
                     directoryMode,
                     libraries,
+                    encrypting,
                     lastRecord);
         }
 
@@ -155,6 +161,7 @@ public sealed interface ManifestLine {
                     tablespaceMap,
                     directoryMode,
                     libraries,
+                    encrypting,
                     record);
         }
 

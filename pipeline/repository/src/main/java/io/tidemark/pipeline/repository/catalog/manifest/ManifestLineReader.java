@@ -60,6 +60,7 @@ final class ManifestLineReader {
                 fields.textOrNull("tablespaceMap"),
                 fields.parsed("directoryMode", FileMode::parse),
                 fields.has("libraries") ? fields.textOrNull("libraries") : null,
+                fields.has("encrypting") ? fields.texts("encrypting", line -> line) : List.of(),
                 fields.has("lastRecord") ? fields.parsed("lastRecord", Lsn::parse) : null);
     }
 

@@ -58,6 +58,13 @@ public final class ManifestLineWriter {
         if (header.libraries() != null) {
             out.name("libraries").value(header.libraries());
         }
+        if (!header.encrypting().isEmpty()) {
+            out.name("encrypting").beginArray();
+            for (String line : header.encrypting()) {
+                out.value(line);
+            }
+            out.endArray();
+        }
         if (header.lastRecord() != null) {
             out.name("lastRecord").value(header.lastRecord().toString());
         }

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.manifest.WalPoint;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Makes headers of backups for tests. */
@@ -78,6 +79,7 @@ public final class Backups {
                 header.tablespaceMap(),
                 mode,
                 libraries,
+                List.of(),
                 null);
     }
 
