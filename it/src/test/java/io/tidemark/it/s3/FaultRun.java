@@ -66,7 +66,7 @@ final class FaultRun {
 
     byte[] content(int number) {
         return MadeSegment.of(name(number), SEGMENT_BYTES, FakeCluster.SYSTEM, seed + number)
-                .full();
+                .linked();
     }
 
     /** Returns the number of segments that were archived successfully so far. */

@@ -108,7 +108,7 @@ final class PolicyScenario implements AutoCloseable {
 
     private static byte[] content(int number) {
         return MadeSegment.of(name(number), SEGMENT_BYTES, FakeCluster.SYSTEM, number)
-                .full();
+                .linked();
     }
 
     /** Fetches a segment, and checks its content. */

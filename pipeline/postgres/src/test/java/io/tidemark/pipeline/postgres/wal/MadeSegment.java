@@ -13,6 +13,7 @@ public final class MadeSegment {
     public static final int PAGE = 8192;
     private static final int SWITCH_INFO = 0x40;
     private static final int NOOP_INFO = 0x20;
+    private static final int LAST_RECORD = 64;
 
     private final WalSegmentName name;
     private final WalSegmentSize size;
@@ -25,6 +26,7 @@ public final class MadeSegment {
     private Lsn timelineSwitch = Lsn.INVALID;
     private int pending;
     private int crcDifference;
+    private boolean isLinked;
 
     private MadeSegment(WalSegmentName name, WalSegmentSize size, long system, long seed) {
         this.name = name;
@@ -69,6 +71,15 @@ public final class MadeSegment {
         while (out.hasRemaining()) {
             record(NOOP_INFO, 8 + random.nextInt(random.nextInt(10) == 0 ? 20_000 : 600));
         }
+        return bytes;
+    }
+
+    /** Returns a full segment that continues each one of this kind that has the name before it. Its last record has a fixed place. */
+    public byte[] linked() {
+        isLinked = true;
+        writeUpTo(bytes.length - 1000);
+        record(NOOP_INFO, out.remaining() - LAST_RECORD - 24);
+        record(NOOP_INFO, LAST_RECORD - 24);
         return bytes;
     }
 
@@ -122,6 +133,9 @@ public final class MadeSegment {
         random.nextBytes(content);
         ByteBuffer record = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         record.putInt(0, content.length).put(16, (byte) info).put(17, (byte) 0);
+        if (isLinked) {
+            record.putLong(8, name.start(size).value() - LAST_RECORD);
+        }
         CRC32C crc = new CRC32C();
         crc.update(content, 24, dataBytes);
         crc.update(content, 0, 20);

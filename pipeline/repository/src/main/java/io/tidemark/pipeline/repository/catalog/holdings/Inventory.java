@@ -356,6 +356,12 @@ public final class Inventory {
         return wal.rivals().files();
     }
 
+    /** Conflicting WAL that has arrived during a long listing must keep an expiry from deleting. */
+    long listRivalsAgain() {
+        wal.listRivalsAgain();
+        return rivals();
+    }
+
     /** Returns the segments and history files among them, in the order of their names. */
     public List<CatalogName.Rival> rivalFiles() {
         return wal.rivals().all();

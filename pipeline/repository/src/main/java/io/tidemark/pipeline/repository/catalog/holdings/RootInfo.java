@@ -11,6 +11,7 @@ import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.repository.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -43,7 +44,10 @@ public record RootInfo(String cluster, String repository, int generation, List<I
         List<Inventory> systems = Inventory.all(repository);
         for (Inventory inventory : systems) {
             // These share no part of the inventory that is still to be read.
-            awaitDone(together(sequential(() -> readHeads.apply(inventory)), sequential(inventory::timelines)));
+            awaitDone(together(
+                    sequential(() -> readHeads.apply(inventory)),
+                    sequential(inventory::timelines),
+                    sequential(inventory::listRivalsAgain)));
             inventory.backups();
             inventory.rivalWal();
         }

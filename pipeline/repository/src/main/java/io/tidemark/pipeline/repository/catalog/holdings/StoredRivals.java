@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** What the names below {@code rival/} say about one system.  It needs the names in their order. */
+/** What the names below {@code rival/} say about one system. It needs the names in their order. */
 final class StoredRivals {
     private final SegmentRuns segments = new SegmentRuns();
 

@@ -80,6 +80,10 @@ final class WalHoldings {
         return rivals.get();
     }
 
+    void listRivalsAgain() {
+        rivals.value = listRivals();
+    }
+
     List<RivalWal> rivalWal() {
         return rivalWal.get();
     }
