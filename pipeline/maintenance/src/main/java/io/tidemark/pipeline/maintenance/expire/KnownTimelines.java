@@ -9,6 +9,7 @@ import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.maintenance.retention.SystemModels;
 import io.tidemark.pipeline.repository.catalog.Repository;
+import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -89,8 +90,10 @@ record KnownTimelines(
                 .map(any -> any.cluster().segmentSize())
                 .map(size -> {
                     RecoveryModel stored = reader.model(size, complete);
+                    // The expiry confirms by itself that a backup is whole, because no index may decide that.
+                    KnownDamage recorded = system.recordedDamage();
                     reader.examine(stored.timelines(), any -> true);
-                    return new SystemModels(stored, reader.sound(stored));
+                    return new SystemModels(stored, reader.sound(stored, recorded));
                 });
     }
 }

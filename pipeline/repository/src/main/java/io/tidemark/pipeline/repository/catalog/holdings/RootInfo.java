@@ -11,7 +11,6 @@ import io.tidemark.pipeline.repository.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.repository.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;

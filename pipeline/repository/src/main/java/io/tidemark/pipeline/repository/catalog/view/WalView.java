@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.branch.Conflict;
+import io.tidemark.pipeline.repository.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
@@ -161,7 +162,12 @@ public final class WalView {
 
     /** Returns a model without what is corrupt, in doubt, or known to end replay. Only such a model proves that something can be restored. */
     public RecoveryModel sound(RecoveryModel model) {
-        return branches(model.timelines()).without(model.without(system.damage()));
+        return sound(model, system.damage());
+    }
+
+    /** Does the same with the damage that the caller knows. */
+    public RecoveryModel sound(RecoveryModel model, KnownDamage damage) {
+        return branches(model.timelines()).without(model.without(damage));
     }
 
     /** A part of a path that no recovery gets through. A {@link GapCause#BREAK} lies before its only segment. */
