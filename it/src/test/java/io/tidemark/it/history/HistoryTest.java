@@ -31,7 +31,7 @@ final class HistoryTest {
     }
 
     static LongStream seeds() {
-        // Seed 1 uses SFTP, seeds 2 and 3 upgrade, weeks pass in seed 2, and seed 6 takes backups from WAL summaries.
+        // Seed 1 uses SFTP and has a clone, seed 2 upgrades, and seeds 3 and 6 take backups from WAL summaries.
         String fixed = Effort.atLeast(2) ? "1-" + Effort.scaled(4, 200) : "1-3,6";
         return AskedSeeds.or(fixed);
     }
