@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A backup that lacks a part of its cluster is refused, whichever part that is. With {@code -Dtidemark.pg_tde} the server is encrypted. */
+/** A backup that lacks a part of its cluster fails, whichever part that is. With {@code -Dtidemark.pg_tde} the server is encrypted. */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RequiredPartsTest {
@@ -124,9 +124,9 @@ final class RequiredPartsTest {
         }
     }
 
-    /** Some parts have a refusal of their own, before anything is read. */
+    /** Some parts have a refusal of their own, before anything is read. Only a cluster that lacks nothing but a table is stored. */
     @Test
-    void stoppedServer_withoutAnyOnePart_getsNoBackup() throws IOException {
+    void stoppedServer_withoutAnyOnePart_getsNoSoundBackup() throws IOException {
         server.stop();
         cluster.backup();
         long before = manifests();
@@ -140,7 +140,7 @@ final class RequiredPartsTest {
                                     server.dataDirectory().toString());
 
                     assertThat(backup.exit()).as("%s: %s", part, backup.said()).isIn(2, 3, 4, 5, 6, 7, 8);
-                    assertThat(manifests()).as(part).isEqualTo(before);
+                    assertThat(manifests()).as(part).isEqualTo(part.equals(table) ? ++before : before);
                 }
             }
         } finally {
@@ -149,7 +149,7 @@ final class RequiredPartsTest {
     }
 
     @Test
-    void runningServer_withALinkInThePlaceOfAPart_getsNoBackup_howeverItIsRead() throws IOException {
+    void runningServer_withALinkInThePlaceOfAPart_getsAFailedBackup_howeverItIsRead() throws IOException {
         List<String> linked = new ArrayList<>(List.of(
                 "base",
                 "base/4",
@@ -170,26 +170,26 @@ final class RequiredPartsTest {
                         cluster.directory().resolve("away"));
 
                 assertThat(refused(4, "connection")).contains("lacks " + part);
-                assertThat(refused(8, "files")).contains("is a link");
+                assertThat(refused(4, "files")).contains("is a link", "lacks " + part);
                 Files.delete(link);
             }
         }
-        assertThat(manifests()).isEqualTo(before);
+        assertThat(manifests()).isEqualTo(before + 2L * linked.size());
     }
 
     @Test
-    void runningServer_thatHasLostAPart_getsNoIncrementalBackup_howeverItIsRead() throws IOException {
+    void runningServer_thatHasLostAPart_getsAFailedIncrementalBackup_howeverItIsRead() throws IOException {
         cluster.backup(server);
         long before = manifests();
         for (String part :
                 List.of("base/4", "base/4/PG_VERSION", "base/4/1259", table, parent(table), parent(parent(table)))) {
             try (Closeable back = away(part)) {
                 for (String way : List.of("connection", "files")) {
-                    assertThat(refused(4, way)).contains("lacks " + part);
+                    assertThat(refused(4, way)).contains("is stored, but it lacks " + part);
+                    assertThat(manifests()).isEqualTo(++before);
                 }
             }
         }
-        assertThat(manifests()).isEqualTo(before);
     }
 
     private String refused(int code, String way) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -64,5 +65,34 @@ public final class Mishaps {
         String before = Cluster.text(session, "SELECT failed_count FROM pg_stat_archiver");
         Cluster.text(session, "SELECT pg_switch_wal()");
         Cluster.await(session, "SELECT failed_count > " + before + " FROM pg_stat_archiver", "a segment is refused");
+    }
+
+    /**
+     * Uses up the transaction IDs of one segment of {@code pg_xact}, and freezes all databases, so that VACUUM removes that segment. The control file
+     * learns of this only at the next checkpoint.
+     */
+    public static void truncateTransactionLog(PostgresServer server) throws SQLException {
+        try (Connection session = server.connect()) {
+            Cluster.execute(
+                    session,
+                    "DO $$ BEGIN FOR i IN 1..1050000 LOOP PERFORM pg_current_xact_id(); ROLLBACK; END LOOP; END $$");
+            Cluster.execute(session, "ALTER DATABASE template0 ALLOW_CONNECTIONS true");
+            Cluster.execute(session, "CHECKPOINT");
+            for (String database : Cluster.texts(session, "SELECT datname FROM pg_database")) {
+                try (Connection other = server.connect(database)) {
+                    Cluster.execute(other, "VACUUM FREEZE");
+                }
+            }
+            Cluster.execute(session, "ALTER DATABASE template0 ALLOW_CONNECTIONS false");
+        }
+    }
+
+    /** Deletes all that is in a directory, as a reboot does with a RAM disk. */
+    public static void empty(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path one : all.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(one);
+            }
+        }
     }
 }

@@ -77,28 +77,6 @@ final class Backups {
         history.settings().backedUp(label, history.production().data());
     }
 
-    /** A part of template0 is away while a backup runs. No session uses that database, so production does not notice it. */
-    static void withoutAPart(History history) throws IOException, SQLException {
-        Production production = history.production();
-        String part =
-                "base/" + Cluster.text(production.session(), "SELECT oid FROM pg_database WHERE datname = 'template0'")
-                        + history.oneOf(List.of("", "/PG_VERSION", "/pg_filenode.map"));
-        Cluster.execute(production.session(), "CHECKPOINT");
-        Set<String> before = Promises.of(history).backupsIn("first");
-        Path away = Files.move(
-                production.data().resolve(part),
-                production.cluster().directory().resolve("away-part"));
-        Programs.Outcome refused = history.tidemark(words(history, production.server()));
-        Files.move(away, production.data().resolve(part));
-
-        assertThat(refused.said()).contains("lacks " + part);
-        assertThat(refused.exit()).isEqualTo(4);
-        assertThat(Promises.of(history).backupsIn("first"))
-                .as("the backups after the refusal")
-                .isEqualTo(before);
-        online(history);
-    }
-
     static void stopped(History history) throws IOException, SQLException {
         Production production = history.production();
         history.archiveEverything();

@@ -67,6 +67,21 @@ final class FixedHistoriesTest {
     }
 
     @Test
+    void clusterThatLacksAPart_orOnlySeemsTo_keepsItsRows_alsoAfterAPromotion() throws Exception {
+        boolean encrypted = System.getProperty("tidemark.pg_tde") != null;
+        histories.run(
+                4,
+                new Layout(Layout.Wal.PLAIN, true, false, List.of("first", "second"), false, true, 16, encrypted),
+                history -> {
+                    Parts.emptyTablespace(history);
+                    Accidents.promote(history);
+                    Parts.harmTable(history);
+                    Parts.crashAfterFreezing(history);
+                    Parts.loseOne(history);
+                });
+    }
+
+    @Test
     void staging_isRefreshed_withATablespaceAndALinkedWal_alsoAfterAPromotion() throws Exception {
         boolean encrypted = System.getProperty("tidemark.pg_tde") != null;
         histories.run(
@@ -256,7 +271,7 @@ final class FixedHistoriesTest {
                     Standbys.loseNewPrimary(history);
                     new Restores(history).copy(Target.latest(history));
                     ExtractStep.justAfterADrop(history);
-                    Backups.withoutAPart(history);
+                    Parts.loseOne(history);
                     Standbys.loseNewPrimary(history);
                 });
     }

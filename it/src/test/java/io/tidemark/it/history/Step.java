@@ -20,7 +20,10 @@ enum Step {
     TENANT_WORKS(6, history -> history.layout().encrypted(), Tenants::work),
     TENANT_LEAVES(5, Tenants::exist, Tenants::leave),
     BACKUP(4, history -> true, Backups::online),
-    BACKUP_WITHOUT_A_PART(1, History::isHealthy, Backups::withoutAPart),
+    BACKUP_WITHOUT_A_PART(1, History::isHealthy, Parts::loseOne),
+    BACKUP_OF_A_HARMED_TABLE(2, Parts::areReadable, Parts::harmTable),
+    CRASH_AFTER_FREEZING(1, Parts::areReadable, Parts::crashAfterFreezing),
+    EMPTY_TABLESPACE(2, history -> history.isHealthy() && history.layout().tablespace(), Parts::emptyTablespace),
     BACKUP_WHILE_STOPPED(1, History::isHealthy, Backups::stopped),
     EXPIRE(2, history -> true, Backups::expire),
     HOLD(1, History::isHealthy, Backups::hold),
@@ -81,8 +84,8 @@ enum Step {
     int length() {
         return switch (this) {
             case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
-            case WEEKS_PASS, REFRESH_STAGING, RESET_WAL, CLONE -> 3;
-            case LARGE_COMMIT -> 2;
+            case WEEKS_PASS, REFRESH_STAGING, RESET_WAL, CLONE, CRASH_AFTER_FREEZING -> 3;
+            case LARGE_COMMIT, BACKUP_OF_A_HARMED_TABLE -> 2;
             default -> 1;
         };
     }

@@ -23,6 +23,8 @@ import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
 import io.tidemark.pipeline.tools.scratch.PostgresServer;
 import io.tidemark.pipeline.tools.scratch.Programs;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -32,6 +34,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,6 +121,19 @@ final class AgedRepositoryTest {
                         data,
                         Duration.ofMinutes(1));
         assertThat(reset.exit()).as(reset.said()).isZero();
+        linkToPredecessor(data.resolve("pg_wal").resolve(segment.toString()), segment);
+    }
+
+    /** The first record after a reset names no earlier one, which is a break. Here it must look as if the server had written the generated WAL. */
+    private static void linkToPredecessor(Path file, WalSegmentName segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        ByteBuffer record = ByteBuffer.wrap(bytes, 40, 1024).slice().order(ByteOrder.LITTLE_ENDIAN);
+        record.putLong(8, segment.start(AgedRepository.SIZE).value() - 4096);
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 64, record.getInt(0) - 24);
+        crc.update(bytes, 40, 20);
+        record.putInt(20, (int) crc.getValue());
+        Files.write(file, bytes);
     }
 
     private List<String> index() {

@@ -96,6 +96,7 @@ public final class BackupOperation {
                 StoredFaults.requireNoLoss(result, loss);
                 StoredFaults.requireLocked(result, locks);
                 StoredFaults.requireGoodKeys(result);
+                StoredFaults.requireWhole(result);
                 StoredFaults.requireGoodBlocks(result);
                 return null;
             } catch (TidemarkException fault) {
@@ -380,12 +381,11 @@ public final class BackupOperation {
      */
     private List<Expired> expire(BackupResult result, List<Bookkeeping> books, Mono<?> readBack) {
         ExpireOperation expire = new ExpireOperation(site, cluster);
-        boolean sound =
-                result.footer().badBlocks() == 0 && result.encryption().faults().isEmpty();
+
         List<Expired> expiry = new ArrayList<>();
         for (Bookkeeping one : books) {
             Repository repository = one.repository();
-            if (sound && (expire.isSet(repository.name()) || one.hasExpiredByLabel())) {
+            if (result.isSound() && (expire.isSet(repository.name()) || one.hasExpiredByLabel())) {
                 try {
                     one.prepareExpiry(site, readBack);
                     expiry.add(new Expired(repository.name(), expire.run(one, null, RunMode.APPLY), null));

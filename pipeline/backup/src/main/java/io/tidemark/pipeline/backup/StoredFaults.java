@@ -24,6 +24,18 @@ final class StoredFaults {
         }
     }
 
+    /** The backup is stored, since it may have the last copy of everything else. */
+    static void requireWhole(BackupResult result) {
+        if (result.lacks() != null) {
+            throw new IntegrityFailed(
+                    "backup " + result.header().label() + " is stored, but it lacks " + result.lacks()
+                            + ", which its cluster needs. It replaces no sound backup",
+                    "check these paths in the data directory: a backup skips links, except pg_wal and those of tablespaces. Restores take the last"
+                            + " sound backup, so `tidemark extract` gets a lost table back. To accept a loss, drop the relation, or rewrite it with"
+                            + " VACUUM FULL or REINDEX. Then take another backup");
+        }
+    }
+
     static void requireLocked(BackupResult result, List<LockReport> locks) {
         for (LockReport report : locks) {
             if (report.refusedCount() > 0) {

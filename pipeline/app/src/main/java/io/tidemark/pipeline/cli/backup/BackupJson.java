@@ -45,7 +45,8 @@ final class BackupJson {
             @Message List<String> warnings,
             long badBlocks,
             long badFileCount,
-            List<BadFile> badFiles) {}
+            List<BadFile> badFiles,
+            @Json.IfPresent @Nullable String lacks) {}
 
     record OfDirectory(
             @Json.Inline Cluster cluster,
@@ -120,7 +121,8 @@ final class BackupJson {
                 result.warnings(),
                 footer.badBlocks(),
                 result.badFileCount(),
-                result.badFiles());
+                result.badFiles(),
+                result.lacks());
     }
 
     static OfDirectory of(BackupPlan plan, List<String> repositories) {

@@ -23,6 +23,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Describes a finished or planned backup for people. */
 final class BackupReport {
@@ -137,6 +138,7 @@ final class BackupReport {
     }
 
     private static void badFiles(BackupResult result, List<String> lines) {
+        Optional.ofNullable(result.lacks()).ifPresent(parts -> lines.add("  LACKS         " + Printable.of(parts)));
         result.badFiles().stream()
                 .limit(SHOWN_BAD_FILES)
                 .forEach(file -> lines.add("  BAD BLOCKS    " + Printable.of(file.path()) + ": " + blocks(file)));

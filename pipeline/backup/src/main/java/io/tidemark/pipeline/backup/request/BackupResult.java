@@ -22,6 +22,7 @@ import reactor.core.publisher.Mono;
  * @param storedBytes size of its packs in a repository
  * @param badFiles files with bad blocks, at most {@link #MAX_BAD_FILES}; the footer counts all blocks
  * @param badFileCount how many files have bad blocks
+ * @param lacks the parts of its cluster that it does not have, for people; null if it has all
  * @param encryption what became of files that pg_tde encrypts
  * @param plainTables reads the user's unencrypted tables from the stored catalogs; may be empty
  * @param warnings entries that were not backed up, at most {@link BackupPlan#MAX_WARNINGS}
@@ -36,6 +37,7 @@ public record BackupResult(
         long storedBytes,
         List<BadFile> badFiles,
         long badFileCount,
+        @Nullable String lacks,
         TdeSummary encryption,
         Mono<TdeSummary.Files> plainTables,
         List<String> warnings,
@@ -95,6 +97,11 @@ public record BackupResult(
         dropped = Map.copyOf(dropped);
     }
 
+    /** Whether the backup has found no damage in the server's files. */
+    public boolean isSound() {
+        return footer.badBlocks() == 0 && lacks == null && encryption.faults().isEmpty();
+    }
+
     /** Emits the same, but with the unencrypted tables in place of all unencrypted relations, if they can be read. The repository must be open. */
     public Mono<BackupResult> withPlainTables() {
         return plainTables
@@ -105,6 +112,7 @@ public record BackupResult(
                         storedBytes,
                         badFiles,
                         badFileCount,
+                        lacks,
                         encryption.with(tables),
                         Mono.empty(),
                         warnings,

@@ -59,7 +59,7 @@ public record BackedUpCluster(
     }
 
     /** Returns why the backup is not part of this cluster's own past; empty if it is. */
-    private Optional<String> way(Header backup, TimelineHistory own, TimelineHistory earlier) {
+    Optional<String> way(Header backup, TimelineHistory own, TimelineHistory earlier) {
         Lsn stop = backup.stop().lsn();
         if (backup.timeline().equals(timeline)) {
             return stop.isAfter(position)

@@ -8,6 +8,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.backup.lengths.Baseline;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupResult;
@@ -24,6 +25,7 @@ import io.tidemark.pipeline.repository.catalog.layout.Node;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestBuilder;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Footer;
@@ -46,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +91,7 @@ public final class BackupRun implements AutoCloseable {
     private final ClusterGuard guard;
     private volatile Map<String, String> notes = Map.of();
     private EarlierPages earlier = EarlierPages.none("");
+    private CompletableFuture<Baseline> baseline = new CompletableFuture<>();
 
     /**
      * @param detector given, closed with the run
@@ -178,6 +182,11 @@ public final class BackupRun implements AutoCloseable {
                 .then(Mono.fromRunnable(() -> listed.begin(packs)));
     }
 
+    /** Notes a link that the backup has skipped, although PostgreSQL's own files are behind it. */
+    public void skipped(FilePath link) {
+        guard.hides(link);
+    }
+
     /** Adds fields to the metadata of the manifest, for the next backup. */
     public void note(Map<String, String> fields) {
         notes = Map.copyOf(fields);
@@ -234,36 +243,37 @@ public final class BackupRun implements AutoCloseable {
                 .subscribeOn(parts.files())
                 .onErrorMap(IOException.class, Spill::failure)
                 .delayUntil(made -> listed.required())
-                .delayUntil(made -> requireWholeCluster(check.header(), made))
-                .flatMap(made -> targets.put(
-                                ObjectNames.manifest(system, label),
-                                made.body(parts.files()),
-                                BackupRun::requirePublished)
-                        .then(Mono.fromSupplier(() -> new BackupResult(
-                                check.header().on(earlier.parent()),
-                                earlier.whyFull(),
-                                made.footer(),
-                                storedBytes(),
-                                findings.badFiles(),
-                                findings.badFileCount(),
-                                findings.encryption(check.keys(), detector.plainWithKey()),
-                                plainTables(check, made.footer()),
-                                warnings,
-                                targets.stillIn(),
-                                targets.whyDropped(),
-                                Duration.between(began, parts.clock().instant()),
-                                reading))));
+                .flatMap(made -> lacks(check.header(), made)
+                        .flatMap(lacks -> targets.put(
+                                        ObjectNames.manifest(system, label),
+                                        made.with(lacks.into(made.facts())).body(parts.files()),
+                                        BackupRun::requirePublished)
+                                .then(Mono.fromSupplier(() -> new BackupResult(
+                                        check.header().on(earlier.parent()),
+                                        earlier.whyFull(),
+                                        made.footer(),
+                                        storedBytes(),
+                                        findings.badFiles(),
+                                        findings.badFileCount(),
+                                        lacks.text(),
+                                        findings.encryption(check.keys(), detector.plainWithKey()),
+                                        plainTables(check, made.footer()),
+                                        warnings,
+                                        targets.stillIn(),
+                                        targets.whyDropped(),
+                                        Duration.between(began, parts.clock().instant()),
+                                        reading)))));
     }
 
     /** The proof may have to read much WAL, so the intent is renewed first. */
-    private Mono<?> requireWholeCluster(Header header, ManifestBuilder.Made made) {
-        return Mono.fromCallable(() -> guard.seesAll(header))
-                .subscribeOn(parts.files())
-                .filter(seesAll -> !seesAll)
-                .flatMap(doubt -> intents.keep().then(sequential(() -> {
-                    guard.require(targets.remaining().get(0).objects(), header, made.lines(parts.files()));
-                    return null;
-                })));
+    private Mono<ClusterGuard.Lacks> lacks(Header header, ManifestBuilder.Made made) {
+        return Mono.fromFuture(baseline)
+                .flatMap(known -> sequential(() -> guard.lacks(
+                        targets.remaining().get(0).objects(),
+                        header,
+                        made.lines(parts.files()),
+                        known,
+                        intents.keep())));
     }
 
     private Mono<TdeSummary.Files> plainTables(FinalCheck check, Footer footer) {
@@ -273,6 +283,7 @@ public final class BackupRun implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        baseline.cancel(/* mayInterruptIfRunning= */ true);
         listed.close();
         packing.close();
         work.close();
@@ -280,8 +291,10 @@ public final class BackupRun implements AutoCloseable {
         spill.close();
     }
 
-    private void buildOn(EarlierPages found) {
+    private void buildOn(ParentChoice.Chosen chosen) {
+        EarlierPages found = chosen.pages();
         earlier = found;
+        baseline = chosen.baseline().toFuture();
         packing.beginAbove(found.highestPack());
         found.interrupted()
                 .forEach(interrupted ->

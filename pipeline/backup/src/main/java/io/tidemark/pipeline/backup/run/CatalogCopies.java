@@ -4,11 +4,10 @@ import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.pipeline.backup.run.Piece.Chunk;
 import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
 import io.tidemark.pipeline.postgres.PgControl;
-import io.tidemark.pipeline.postgres.wal.heap.HeapPage;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogRow.LoggedFile;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.repository.catalog.cluster.BackupListing;
 import io.tidemark.pipeline.repository.catalog.cluster.ClusterFiles;
-import io.tidemark.pipeline.repository.catalog.cluster.RequiredParts;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.search.names.BackupNames;
@@ -24,6 +23,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,10 @@ final class CatalogCopies implements ClusterFiles {
     private final int postgres;
     private final int pageBytes;
     private final Map<FilePath, ByteArrayOutputStream> copies = new HashMap<>();
+
+    /** Four numbers for each relation in a {@code pg_class}: tablespace, file, access method and creator. */
+    private final Map<FilePath, IntStream.Builder> relations = new HashMap<>();
+
     private int room = MOST_BYTES;
     private boolean hasAnsweredAll = true;
 
@@ -73,13 +78,17 @@ final class CatalogCopies implements ClusterFiles {
                 && (relation.locator().database() != 0
                         ? number == NamingCatalog.RELATION.table()
                         : number == NamingCatalog.DATABASE.table()
-                                || number == RequiredParts.TABLESPACES
                                 || number >= BackupNames.FIRST_OF_USERS
                                         && file.stat().size() <= MOST_BYTES / 16);
     }
 
     private void copy(Chunk chunk) {
         SourceFile file = chunk.file().file();
+        RelationSegment relation = file.relation();
+        if (relation != null && relation.locator().database() != 0) {
+            copyRelations(chunk, relations.computeIfAbsent(file.path(), first -> IntStream.builder()));
+            return;
+        }
         ByteArrayOutputStream copy = chunk.firstPage() == 0
                 ? copies.computeIfAbsent(file.path(), first -> new ByteArrayOutputStream())
                 : copies.get(file.path());
@@ -87,14 +96,11 @@ final class CatalogCopies implements ClusterFiles {
             return;
         }
         byte[] bytes = chunk.slot().plain();
-        RelationSegment relation = file.relation();
         int step = relation == null ? Math.min(chunk.length(), PgControl.FILE_BYTES) : pageBytes;
         // Only the beginning of a key file matters.
         int end = relation != null ? chunk.length() : copy.size() == 0 ? step : 0;
         for (int at = 0; at + step <= end && step > 0; at += step) {
-            if (relation != null && relation.locator().database() != 0 && !namesATablespace(bytes, at)) {
-                continue;
-            }
+
             if (room < step && !file.path().equals(CONTROL)) {
                 copies.remove(file.path());
                 return;
@@ -104,9 +110,29 @@ final class CatalogCopies implements ClusterFiles {
         }
     }
 
-    private boolean namesATablespace(byte[] pagesOfPgClass, int at) {
-        return new HeapPage(ByteBuffer.wrap(pagesOfPgClass, at, pageBytes))
-                .rows().stream().anyMatch(row -> RequiredParts.inOtherTablespace(row, postgres) != null);
+    private void copyRelations(Chunk ofPgClass, IntStream.Builder into) {
+        for (int at = 0; at + pageBytes <= ofPgClass.length(); at += pageBytes) {
+            ClusterFiles.relationsIn(
+                    ByteBuffer.wrap(ofPgClass.slot().plain(), at, pageBytes),
+                    postgres,
+                    (file, creator) -> into.add((int) file.tablespace())
+                            .add((int) file.number())
+                            .add((int) file.method())
+                            .add((int) creator));
+        }
+    }
+
+    @Override
+    public boolean relations(FilePath pgClass, int major, ObjLongConsumer<LoggedFile> all) {
+        IntStream.Builder copy = relations.remove(pgClass);
+        if (copy == null) {
+            return ClusterFiles.super.relations(pgClass, major, all);
+        }
+        long[] numbers = copy.build().mapToLong(Integer::toUnsignedLong).toArray();
+        for (int at = 0; at < numbers.length; at += 4) {
+            all.accept(new LoggedFile(numbers[at], numbers[at + 1], numbers[at + 2], 0), numbers[at + 3]);
+        }
+        return true;
     }
 
     @Override
@@ -120,14 +146,16 @@ final class CatalogCopies implements ClusterFiles {
     }
 
     @Override
-    public void pages(FilePath file, Consumer<ByteBuffer> pages) {
+    public boolean pages(FilePath file, Consumer<ByteBuffer> pages) {
         byte[] page = new byte[pageBytes];
         try (InputStream in = open(file)) {
             while (in.readNBytes(page, 0, pageBytes) == pageBytes) {
                 pages.accept(ByteBuffer.wrap(page));
             }
+            return true;
         } catch (IOException notAtHand) {
             hasAnsweredAll = false;
+            return false;
         }
     }
 

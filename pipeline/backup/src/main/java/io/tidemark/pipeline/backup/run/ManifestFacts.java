@@ -2,7 +2,6 @@ package io.tidemark.pipeline.backup.run;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
-import io.tidemark.pipeline.repository.catalog.heads.WholeCluster;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestFrames;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
@@ -14,8 +13,7 @@ final class ManifestFacts {
     private ManifestFacts() {}
 
     static Facts of(Facts common, Header header, Footer footer, long storedBytes, ManifestFrames frames) {
-        return WholeCluster.into(common)
-                .with("label", header.label().value())
+        return common.with("label", header.label().value())
                 .with("backup", header.backup().toString())
                 .with(
                         "parent",

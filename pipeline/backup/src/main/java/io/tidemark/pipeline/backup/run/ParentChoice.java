@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.pipeline.base.control.Together.alongside;
 import static io.tidemark.pipeline.base.control.Together.together;
 
+import io.tidemark.pipeline.backup.lengths.Baseline;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.TargetSet;
@@ -24,7 +25,7 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
      * @param checks see {@link BackupRun#begin}
      * @param keyFiles see there too
      */
-    Mono<EarlierPages> choose(Instant now, Mono<Void> checks, Mono<Void> keyFiles) {
+    Mono<Chosen> choose(Instant now, Mono<Void> checks, Mono<Void> keyFiles) {
         return Mono.defer(() -> {
             IndexRoom room = new IndexRoom(
                     parts.settings().indexBytes(), parts.settings().spillDirectory(), parts.files());
@@ -34,11 +35,13 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
         });
     }
 
+    record Chosen(EarlierPages pages, Mono<Baseline> baseline) {}
+
     /** What all choices of one backup share. Its two steps run once, however many wait for them. */
     private record Start(Instant now, IndexRoom room, Mono<Void> checked, Mono<Void> keysStored) {}
 
     /** An optional repository that refuses writes lacks the latest backups. Once it is left out, the others may have a better parent. */
-    private Mono<EarlierPages> choose(Start start, int most) {
+    private Mono<Chosen> choose(Start start, int most) {
         List<SealedObjects> searched = repositories();
         ParentSearch search = new ParentSearch(
                 origin, searched, start.room(), parts.settings().format());
@@ -46,7 +49,7 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
             ReusedPacks reused = new ReusedPacks(origin.system(), found, start.room(), parts.events());
             return alongside(together(start.keysStored(), reused.recall(repositories())), announced(search, found))
                     .flatMap(kept -> most == 0 || kept && repositories().equals(searched)
-                            ? examined(reused, start.now()).thenReturn(found)
+                            ? examined(reused, start.now()).thenReturn(new Chosen(found, search.baseline()))
                             : choose(start, most - 1));
         });
     }

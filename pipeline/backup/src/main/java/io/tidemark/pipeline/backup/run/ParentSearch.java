@@ -4,10 +4,14 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.backup.lengths.Baseline;
+import io.tidemark.pipeline.backup.lengths.RelationSizes;
+import io.tidemark.pipeline.backup.lengths.Shortened;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.repository.catalog.heads.WholeCluster;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
@@ -15,12 +19,18 @@ import io.tidemark.pipeline.repository.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.OneListing;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -46,6 +56,7 @@ final class ParentSearch {
     private final SealedObjects first;
     private final IndexRoom room;
     private final BackupFormat format;
+    private volatile @Nullable Baseline ofParent;
 
     /** @param repositories those that the new backup goes to; only the first one is read */
     ParentSearch(BackedUpCluster origin, List<SealedObjects> repositories, IndexRoom room, BackupFormat format) {
@@ -107,6 +118,46 @@ final class ParentSearch {
                                 .all(removal -> removal.phase() == RemovalMarks.Phase.KEPT));
     }
 
+    /**
+     * Emits what the new backup's relations are compared with, also for a full backup. That takes no request if the search has found a sound parent.
+     * A backup that cannot be read is passed over.
+     */
+    Mono<Baseline> baseline() {
+        return Mono.justOrEmpty(ofParent)
+                .switchIfEmpty(Mono.defer(() -> history(origin.timeline()).flatMap(this::baseline)))
+                .onErrorComplete(PackIndexes::isExpected)
+                .defaultIfEmpty(Baseline.none(TimelinePath.of(TimelineHistory.none(origin.timeline()))));
+    }
+
+    private Mono<Baseline> baseline(TimelineHistory own) {
+        TimelinePath path = TimelinePath.of(own);
+        List<Facts> seen = new CopyOnWriteArrayList<>();
+        return sequential(new Inventory(first, origin.system())::readKeptBackups)
+                .flatMapIterable(headers -> headers)
+                .transform(inTurn(
+                        header -> history(header.timeline())
+                                .filter(earlier ->
+                                        origin.way(header, own, earlier).isEmpty())
+                                .flatMap(any -> first.facts(ObjectNames.manifest(origin.system(), header.label())))
+                                .doOnNext(seen::add)
+                                .filter(facts -> WholeCluster.lackIn(facts).isEmpty())
+                                .flatMap(sound -> sizes(header))
+                                .map(sizes -> new Baseline(path, header, sizes, List.of()))
+                                .onErrorComplete(Unreadable::isAboutOneObject),
+                        1))
+                .next()
+                .defaultIfEmpty(Baseline.none(path))
+                .map(found -> seen.isEmpty() ? found : found.with(Shortened.in(seen.get(0))));
+    }
+
+    private Mono<RelationSizes> sizes(Header backup) {
+        return manifest(backup.label())
+                .publishOn(room.files(), LINES_AHEAD)
+                .collect(
+                        () -> new RelationSizes(origin.blockSize(), origin.relationSegmentBlocks()),
+                        RelationSizes::add);
+    }
+
     private static String text(Throwable why) {
         return String.valueOf(why.getMessage());
     }
@@ -132,33 +183,41 @@ final class ParentSearch {
         return history(header.timeline())
                 .flatMap(earlier -> origin.refusal(header, own, earlier)
                         .map(why -> Mono.just(refused(header, why)))
-                        .orElseGet(() -> readIfOfFormat(header)))
+                        .orElseGet(() -> readIfOfFormat(header, own)))
                 .onErrorResume(TidemarkException.class, why -> Mono.just(refused(header, text(why))));
     }
 
     /** A backup takes over the layouts of its parent, so the parent must not have a later format. */
-    private Mono<EarlierPages> readIfOfFormat(Header header) {
+    private Mono<EarlierPages> readIfOfFormat(Header header, TimelineHistory own) {
         return first.facts(ObjectNames.manifest(origin.system(), header.label()))
                 .flatMap(facts -> facts.format() > format.number()
                         ? Mono.just(refused(
                                 header,
                                 "it has format " + facts.format() + ", and backup.format is " + format.number()))
-                        : read(header));
+                        : read(
+                                header,
+                                sizes -> ofParent = WholeCluster.lackIn(facts).isPresent()
+                                        ? null
+                                        : new Baseline(TimelinePath.of(own), header, sizes, List.of())));
     }
 
     private static EarlierPages refused(Header header, String why) {
         return EarlierPages.none("backup " + header.label() + " is not a parent: " + why);
     }
 
-    private Mono<EarlierPages> read(Header header) {
+    /** @param sizes gets those of the parent's relations, if it can be used */
+    private Mono<EarlierPages> read(Header header, Consumer<RelationSizes> sizes) {
+        RelationSizes own = new RelationSizes(origin.blockSize(), origin.relationSegmentBlocks());
         return manifest(header.label())
                 .publishOn(room.files(), LINES_AHEAD)
+                .doOnNext(own::add)
                 .collect(() -> new ParentReading(origin.system(), room), ParentReading::accept)
                 .delayUntil(reading -> Flux.fromIterable(searched)
                         .transform(inTurn(
                                 repository -> requireManifest(repository, header.label())
                                         .then(reading.requirePacks(repository)),
                                 1)))
+                .doOnNext(reading -> sizes.accept(own))
                 .map(reading -> reading.pages(header, repositories.get(0)));
     }
 

@@ -170,16 +170,12 @@ record DataDirectory(
                     "tablespace " + name + ": " + link + " is a broken link, or a loop: " + e.getMessage(), e);
         }
         Path content = location.resolve(versionDirectory);
-        if (!Files.isDirectory(content)) {
-            throw new RefusedForSafety(
-                    "tablespace " + name + ": " + location + " has no " + versionDirectory,
-                    "is its file system mounted?");
-        }
+
         boolean inside = location.startsWith(root) && !location.equals(root);
         return new TablespaceSource(
                 Long.parseLong(name),
                 location,
-                content.toRealPath(),
+                Files.isDirectory(content) ? content.toRealPath() : null,
                 FileStat.of(location),
                 inside ? FilePath.relativeTo(root, location) : null);
     }

@@ -105,11 +105,7 @@ public final class DirectoryBackup {
         SystemIdentifier system = header.cluster().systemIdentifier();
         // The segments among the files show whether the WAL is encrypted.
         ClusterGuard guard = new ClusterGuard(
-                source.directory().root(),
-                header.cluster().postgres(),
-                control.blockSize(),
-                source.keys(),
-                () -> false);
+                source.directory().root(), header.cluster().postgres(), shape(source), source.keys(), () -> false);
         return new BackupRun(parts, header.label(), system, node, detector, guard, control.blockSize());
     }
 

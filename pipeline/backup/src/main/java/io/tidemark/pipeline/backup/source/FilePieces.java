@@ -243,7 +243,7 @@ final class FilePieces implements ServerPieces {
     private LiveWalk walk(Consumer<String> warnings) throws IOException {
         String version = "PG_" + server.postgres() + "_" + PgControl.read(root).catalogVersion();
         return new LiveWalk(
-                root, reading.tablespaces(), version, parts.settings().excluded(), warnings);
+                root, reading.tablespaces(), version, parts.settings().excluded(), warnings, run::skipped);
     }
 
     private void leftOut(String warning) {

@@ -5,7 +5,6 @@ import io.tidemark.pipeline.backup.run.FileStat;
 import io.tidemark.pipeline.backup.run.SourceEntry;
 import io.tidemark.pipeline.backup.run.SourceEntry.SourceDirectory;
 import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
-import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Tablespace;
 import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
@@ -38,6 +37,7 @@ final class LiveWalk implements AutoCloseable {
 
     private final Exclusions exclusions;
     private final Consumer<String> warnings;
+    private final Consumer<FilePath> hidden;
     private final Map<FilePath, Path> tablespaces = new HashMap<>();
     private final Set<FilePath> reachedByLink = new HashSet<>();
     private final Deque<OpenDirectory> levels = new ArrayDeque<>();
@@ -46,9 +46,17 @@ final class LiveWalk implements AutoCloseable {
      * @param tablespaces all tablespaces that are reached by a link
      * @param version name of this server's directory in a tablespace, for example {@code PG_17_202406281}
      * @param warnings receives entries that are not backed up, although somebody may need them
+     * @param hidden receives those of them that are links to files of PostgreSQL itself
      */
-    LiveWalk(Path root, List<Tablespace> tablespaces, String version, Exclusions exclusions, Consumer<String> warnings)
+    LiveWalk(
+            Path root,
+            List<Tablespace> tablespaces,
+            String version,
+            Exclusions exclusions,
+            Consumer<String> warnings,
+            Consumer<FilePath> hidden)
             throws IOException {
+        this.hidden = hidden;
         this.exclusions = exclusions;
         this.warnings = warnings;
         for (Tablespace tablespace : tablespaces) {
@@ -64,8 +72,6 @@ final class LiveWalk implements AutoCloseable {
 
     /**
      * Returns the next entry; empty at the end.
-     *
-     * @throws RefusedForSafety if a link hides data of PostgreSQL itself
      */
     Optional<SourceWalk.Found> next() throws IOException {
         while (!levels.isEmpty()) {
@@ -143,9 +149,7 @@ final class LiveWalk implements AutoCloseable {
             return new SourceDirectory(path, FileStat.of(onDisk.toRealPath()));
         }
         if (LeftOut.isPostgresOwn(path)) {
-            throw new RefusedForSafety(
-                    onDisk + " is a link, and PostgreSQL's own files are in its target",
-                    "only pg_wal and tablespaces may be links; move the files back");
+            hidden.accept(path);
         }
         warnings.accept(
                 onDisk + (Files.exists(onDisk) ? " is a link" : " is a broken link") + "; its target is not backed up");

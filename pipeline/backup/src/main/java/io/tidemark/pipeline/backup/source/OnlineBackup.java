@@ -252,7 +252,8 @@ public final class OnlineBackup {
                     new EncryptionDetector(keys.seen(), pageBytes, server.segmentSize(), keys, parts.events());
             Path files = site.dataDirectory();
             Path read = way.way() == BackupResult.Way.FILES ? files : null;
-            ClusterGuard guard = new ClusterGuard(read, server.postgres(), pageBytes, keys.seen(), server::encryptsWal);
+            ClusterGuard guard =
+                    new ClusterGuard(read, server.postgres(), server.shape(), keys.seen(), server::encryptsWal);
             this.run = new BackupRun(parts, parts.newLabel(), server.system(), node, detector, guard, pageBytes);
             this.manifest = new ServerManifest(parts.settings(), parts.random());
             this.reading = new OnlineReading(server, run.slots(), parts.clock(), manifest);

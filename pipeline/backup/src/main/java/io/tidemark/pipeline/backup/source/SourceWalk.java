@@ -153,7 +153,10 @@ final class SourceWalk implements AutoCloseable {
     private SourceEntry tablespaceLink(FilePath path, Path onDisk, FileStat stat) throws IOException {
         for (TablespaceSource tablespace : source.tablespaces()) {
             if (tablespace.link().equals(path)) {
-                levels.push(OpenDirectory.ofOne(path, tablespace.content()));
+                Path content = tablespace.content();
+                if (content != null) {
+                    levels.push(OpenDirectory.ofOne(path, content));
+                }
                 return new SourceLink(path, stat, LinkTarget.of(tablespace.location()));
             }
         }

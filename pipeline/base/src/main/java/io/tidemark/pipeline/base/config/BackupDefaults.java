@@ -76,11 +76,11 @@ public record BackupDefaults(
     static final Setting<Integer> FORMAT = new Setting<>(
             "backup.format",
             new WholeNumber(1, 2, null),
-            "1",
+            "2",
             Disclosure.OPEN,
-            "The format of new backups. `2` compares pages by a faster MAC, and saves much processor time. Versions of Tidemark that do not know"
-                    + " this setting refuse such backups, so update all hosts of the cluster first.",
-            "2");
+            "The format of new backups. `2` compares pages by a faster MAC, and saves much processor time. Every release reads both formats. After a"
+                    + " return to `1`, the next backup may be a full one.",
+            "1");
 
     static final List<Setting<?>> ALL = List.of(CHECKPOINT, MAX_RATE, ARCHIVE_TIMEOUT, READ, CHANGES, FORMAT);
 

@@ -20,6 +20,11 @@ final class RecordAssembler implements RecordTaker {
      */
     private static final int MOST_BLOCK_BYTES = 32 << 10;
 
+    /** XLOG_HEAP_INIT_PAGE, and XLOG_FPI, with which a new relation is written. Source: PostgreSQL 15 to 19, heapam_xlog.h and pg_control.h. */
+    private static final int INIT_PAGE = 0x80;
+
+    private static final int PAGE_IMAGES = 0xB0;
+
     private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private enum Part {
@@ -50,6 +55,8 @@ final class RecordAssembler implements RecordTaker {
 
     /** What the current record does to rows, until the reading has been told. */
     private RowChange.@Nullable Kind rows;
+
+    private boolean addsPage;
 
     /** Number of bytes of the record that have not come yet. */
     private long remaining;
@@ -84,6 +91,9 @@ final class RecordAssembler implements RecordTaker {
             return Interest.END;
         }
         rows = RowChange.Kind.of(resourceManager, fixed.get(16));
+        addsPage = rows != null
+                ? (fixed.get(16) & INIT_PAGE) != 0
+                : resourceManager == RmgrId.XLOG.number() && (fixed.get(16) & 0xf0) == PAGE_IMAGES;
         page = first;
         start = at;
         remaining = totalLength - (long) RecordHeader.BYTES;
@@ -110,6 +120,9 @@ final class RecordAssembler implements RecordTaker {
     @Override
     public void take(ByteBuffer bytes) {
         if (part == Part.FILE) {
+            if (addsPage) {
+                RecordParts.tellFirstBlock(bytes, reading);
+            }
             int file = RecordParts.fileOfFirstBlock(bytes);
             if (file != 0 && !isNaming(file)) {
                 tellRows(file);

@@ -77,20 +77,30 @@ final class RecordParts {
      * @return unsigned; 0 if there are too few bytes, or if the record has no block
      */
     static int fileOfFirstBlock(ByteBuffer record) {
-        int from = record.position();
+        int at = relationOfFirstBlock(record);
+        return at < 0 ? 0 : record.getInt(at + 8);
+    }
+
+    /** Tells a reading the first block of a record, if that is in a main fork and these bytes have its number. */
+    static void tellFirstBlock(ByteBuffer record, SelectiveReading reading) {
+        int at = relationOfFirstBlock(record);
+        if (at >= 0 && at + 16 <= record.limit() && (record.get(record.position() + 1) & FORK) == 0) {
+            reading.addsPage(record.getInt(at + 4), record.getInt(at + 8), record.getInt(at + 12));
+        }
+    }
+
+    /** Returns where tablespace, database and file of the first block begin; -1 if the bytes do not have all three. */
+    private static int relationOfFirstBlock(ByteBuffer record) {
+        int from = record.order(ByteOrder.LITTLE_ENDIAN).position();
         if (record.remaining() < 9 || (record.get(from) & 0xff) > MAX_BLOCK_ID) {
-            return 0;
+            return -1;
         }
         int at = from + 4;
         if ((record.get(from + 1) & HAS_IMAGE) != 0) {
             int flags = record.get(from + 8);
             at += (flags & HAS_HOLE) != 0 && (flags & COMPRESSED) != 0 ? 7 : 5;
         }
-        // Skip tablespace and database.
-        at += 8;
-        return at + Integer.BYTES <= record.limit()
-                ? record.order(ByteOrder.LITTLE_ENDIAN).getInt(at)
-                : 0;
+        return at + 12 <= record.limit() ? at : -1;
     }
 
     /**

@@ -59,6 +59,12 @@ public interface SelectiveReading {
      */
     default void changesRows(RowChange.Kind kind, int file) {}
 
+    /**
+     * Called for most records whose first block is a new page of a main fork, unless nothing of them is wanted. The record's CRC is not checked yet.
+     * All numbers are unsigned.
+     */
+    default void addsPage(int database, int file, int block) {}
+
     /** Called for each wanted record, in order; lent until this returns. */
     void accept(WalRecord record);
 

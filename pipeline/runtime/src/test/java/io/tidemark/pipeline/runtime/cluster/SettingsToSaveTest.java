@@ -27,7 +27,7 @@ final class SettingsToSaveTest {
                 "keys.recovery-key=/run/safe/recovery.key",
                 "notify.webhook=file:/etc/tidemark/webhook.url",
                 "notify.heartbeat=env:HEARTBEAT",
-                "backup.format=2");
+                "backup.format=1");
 
         assertThat(saved.values())
                 .containsOnlyKeys(
@@ -64,7 +64,7 @@ final class SettingsToSaveTest {
         SavedSettings saved = saved(
                 "cluster.prod.rehearse.sql.long=SELECT true" + " ".repeat(SettingsToSave.MOST_CHARACTERS - 50) + ";",
                 "cluster.prod.retention.window=14d",
-                "backup.format=2");
+                "backup.format=1");
 
         assertThat(saved.values()).containsOnlyKeys("cluster.prod.retention.window", "backup.format");
         assertThat(saved.withheld()).containsExactly("cluster.prod.rehearse.sql.long");

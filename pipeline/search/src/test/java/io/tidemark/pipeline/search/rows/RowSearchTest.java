@@ -15,6 +15,7 @@ import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.log.ChangedFiles;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
@@ -214,7 +215,9 @@ final class RowSearchTest {
         });
 
         assertThat(changed)
-                .containsExactly(ChangedFiles.NONE, new ChangedFiles(List.of(16400L), List.of(), List.of(16410L)));
+                .containsExactly(
+                        ChangedFiles.NONE,
+                        new ChangedFiles(List.of(16400L), List.of(), List.of(16410L), RelationLengths.NONE));
         assertThat(found("orders")).isEmpty();
     }
 

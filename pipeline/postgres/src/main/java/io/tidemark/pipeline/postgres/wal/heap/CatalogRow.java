@@ -19,8 +19,10 @@ public record CatalogRow(long oid, String name, @Nullable Relation relation) {
     private static final int ALL_FROZEN_SINCE = 18;
 
     private static final int SCHEMA_AT = 4 + NAME_BYTES;
+    private static final int METHOD_AT = 84;
     private static final int FILE_AT = 88;
     private static final int TABLESPACE_AT = 92;
+    private static final int PAGES_AT = 96;
     private static final int PERSISTENCE_AT = 114;
     private static final int KIND_AT = 115;
     private static final int REWRITES_AT = 128;
@@ -57,6 +59,25 @@ public record CatalogRow(long oid, String name, @Nullable Relation relation) {
                         oid(in, TABLESPACE_AT),
                         oid(in, FILE_AT),
                         oid(in, REWRITES_AT + more))));
+    }
+
+    /**
+     * What a row of {@code pg_class} says about the file of a logged relation.
+     *
+     * @param tablespace 0 for the database's own tablespace
+     * @param method OID of the access method; 0 for a sequence
+     * @param pages {@code relpages}, the length at the last VACUUM or ANALYZE
+     */
+    public record LoggedFile(long tablespace, long number, long method, long pages) {
+        /** Returns empty for a relation that is not logged, has no file, or has it in {@code pg_filenode.map}. */
+        public static Optional<LoggedFile> of(ByteBuffer row, int postgresMajor) {
+            int persistence = PERSISTENCE_AT + (postgresMajor < ALL_FROZEN_SINCE ? 0 : 4);
+            ByteBuffer in = row.slice().order(ByteOrder.LITTLE_ENDIAN);
+            return in.limit() <= persistence || in.get(persistence) != 'p' || oid(in, FILE_AT) == 0
+                    ? Optional.empty()
+                    : Optional.of(new LoggedFile(
+                            oid(in, TABLESPACE_AT), oid(in, FILE_AT), oid(in, METHOD_AT), oid(in, PAGES_AT)));
+        }
     }
 
     /**

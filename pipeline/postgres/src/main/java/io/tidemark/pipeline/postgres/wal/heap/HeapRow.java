@@ -78,6 +78,11 @@ public record HeapRow(int number, long madeBy, long leftBy, int hints, ByteBuffe
         return creation() != Counts.NO && removal() == Counts.NO;
     }
 
+    /** Returns the transaction on whose commit the row depends; 0 if the row itself says that it has committed. */
+    public long openCreator() {
+        return creation() == Counts.YES ? 0 : madeBy;
+    }
+
     /** Returns the same header with other columns, for a caller that keeps the row longer than its page. */
     public HeapRow with(ByteBuffer others) {
         return new HeapRow(number, madeBy, leftBy, hints, others);

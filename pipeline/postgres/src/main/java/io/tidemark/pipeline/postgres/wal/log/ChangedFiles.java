@@ -8,8 +8,10 @@ import java.util.TreeSet;
 /**
  * The files of tables whose rows a segment changes, so that a search for one table need not read every segment. The lists are ascending,
  * and may name too much, but never too little. Databases are not told apart.
+ *
+ * @param lengths what the segment shows about the lengths of relations
  */
-public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> deleted) {
+public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> deleted, RelationLengths lengths) {
 
     /** Stands in a list for all files: there were too many, or a record continues in the next segment. */
     public static final long ANY = 0;
@@ -17,10 +19,11 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
     /** The first file of {@code pg_inherits}, which says what is a partition of what. Other system catalogs are left out. */
     public static final long INHERITS = 2611;
 
-    public static final ChangedFiles NONE = new ChangedFiles(List.of(), List.of(), List.of());
+    public static final ChangedFiles NONE = new ChangedFiles(List.of(), List.of(), List.of(), RelationLengths.NONE);
 
     /** For a segment that a version without these lists has archived. */
-    public static final ChangedFiles UNKNOWN = new ChangedFiles(List.of(ANY), List.of(ANY), List.of(ANY));
+    public static final ChangedFiles UNKNOWN =
+            new ChangedFiles(List.of(ANY), List.of(ANY), List.of(ANY), RelationLengths.NONE);
 
     private static final long FIRST_OF_USERS = 16_384;
 
@@ -52,7 +55,8 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
         return new ChangedFiles(
                 joined(inserted, next.inserted, most),
                 joined(updated, next.updated, most),
-                joined(deleted, next.deleted, most));
+                joined(deleted, next.deleted, most),
+                lengths.and(next.lengths, most));
     }
 
     private static List<Long> joined(List<Long> first, List<Long> next, int most) {
@@ -98,8 +102,9 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
             }
         }
 
-        ChangedFiles result() {
-            return new ChangedFiles(listed(files.get(0), most), listed(files.get(1), most), listed(files.get(2), most));
+        ChangedFiles result(RelationLengths lengths) {
+            return new ChangedFiles(
+                    listed(files.get(0), most), listed(files.get(1), most), listed(files.get(2), most), lengths);
         }
     }
 }

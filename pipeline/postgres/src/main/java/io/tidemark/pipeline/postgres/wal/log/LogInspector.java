@@ -40,6 +40,9 @@ public final class LogInspector implements SelectiveReading {
     /** The largest number of dropped or locked relations in one removal. */
     private static final int MOST_RELATIONS = 2048;
 
+    /** The metadata names the lengths of so many relations. */
+    private static final int MOST_LENGTHS = 128;
+
     /** A longer commit or abort is rare, and often continues in the next segment. So searches can afford to read it. */
     private static final int LONG_END_BYTES = 8 << 10;
 
@@ -59,6 +62,7 @@ public final class LogInspector implements SelectiveReading {
     private final Function<WalRecord, Optional<CatalogChange>> catalogs;
     private final LargestTransactions transactions = new LargestTransactions();
     private final ChangedFiles.Collected changed = new ChangedFiles.Collected(MOST);
+    private final RelationLengths.Collected lengths = new RelationLengths.Collected(MOST_RELATIONS);
     private final Map<Long, List<Long>> locks = new HashMap<>();
     private final Set<Part> cut = EnumSet.noneOf(Part.class);
     private long records;
@@ -93,6 +97,7 @@ public final class LogInspector implements SelectiveReading {
         Wanted wanted = RecordsWithFacts.wanted(resourceManager, operation);
         return wanted == Wanted.NAMES
                         && cut.contains(Part.NAMES)
+                        && resourceManager != RmgrId.XLOG.number()
                         && RowChange.Kind.of(resourceManager, operation) == null
                 ? Wanted.NOTHING
                 : wanted;
@@ -101,6 +106,12 @@ public final class LogInspector implements SelectiveReading {
     @Override
     public void changesRows(RowChange.Kind kind, int file) {
         changed.add(kind, file);
+    }
+
+    @Override
+    public void addsPage(int database, int file, int block) {
+        lengths.grown(new RelationLengths.Length(
+                Integer.toUnsignedLong(database), Integer.toUnsignedLong(file), Integer.toUnsignedLong(block) + 1));
     }
 
     @Override
@@ -148,6 +159,7 @@ public final class LogInspector implements SelectiveReading {
             ended(end.get());
             return;
         }
+        RelationLengths.Length.truncatedBy(record).ifPresent(lengths::truncated);
         MainData data = MainData.of(record);
         if (data instanceof XlogData about) {
             log(lsn, about);
@@ -197,7 +209,7 @@ public final class LogInspector implements SelectiveReading {
                 transactions.largest(),
                 damage,
                 cut,
-                changed.result(),
+                changed.result(lengths.result(MOST_LENGTHS)),
                 seam);
     }
 

@@ -14,12 +14,16 @@ import java.util.Set;
 final class RecordsWithFacts {
     private static final int XLOG = 0;
     private static final int TRANSACTION = 1;
+    private static final int STORAGE = 2;
     private static final int DATABASE = 4;
     private static final int TABLESPACE = 5;
     private static final int STANDBY = 8;
     private static final int HEAP2 = 9;
     private static final int HEAP = 10;
     private static final int BTREE = 11;
+
+    /** XLOG_FPI. */
+    private static final int PAGE_IMAGES = 0xB0;
 
     private static final Set<Part> NONE = Set.of();
     private static final Set<Part> CHECKPOINTS = Set.of(Part.CHECKPOINTS, Part.NEW_TIMELINES);
@@ -35,7 +39,12 @@ final class RecordsWithFacts {
     private RecordsWithFacts() {}
 
     static Wanted wanted(int resourceManager, int operation) {
+        if (resourceManager == XLOG && operation == PAGE_IMAGES) {
+            // Only the first block is needed, which is read before a record is dropped.
+            return Wanted.NAMES;
+        }
         return switch (resourceManager) {
+            case STORAGE -> operation == RelationLengths.TRUNCATE ? Wanted.ALL : Wanted.NOTHING;
             case HEAP, BTREE -> Wanted.NAMES;
             // Of an insert of many rows only the file is needed, which is read before a record is dropped.
             case HEAP2 -> RowChange.Kind.of(resourceManager, operation) == null ? Wanted.NOTHING : Wanted.NAMES;

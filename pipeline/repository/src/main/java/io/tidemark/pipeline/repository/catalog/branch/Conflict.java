@@ -3,6 +3,7 @@ package io.tidemark.pipeline.repository.catalog.branch;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.repository.catalog.layout.BranchName;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
@@ -29,9 +30,8 @@ public record Conflict(@Nullable BranchName stored, BranchName refused, boolean 
     }
 
     private static WalSegmentName first(String file) {
-        return WalSegmentName.isName(file)
-                ? WalSegmentName.parse(file)
-                : new WalSegmentName(TimelineId.parse(file.substring(0, file.indexOf('.'))), 0, 0);
+        WalFileName name = WalFileName.parse(file).orElseThrow();
+        return name.segment().orElse(new WalSegmentName(name.timeline(), 0, 0));
     }
 
     /** Whether a backup may belong to only one of the two branches. */

@@ -8,10 +8,12 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.StoredLink;
 import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -28,6 +30,7 @@ public final class BackupListing {
     private final Map<String, Numbers> relations = new HashMap<>();
     private final Map<String, NavigableSet<Long>> segments = new HashMap<>();
     private final Set<Long> encryptedDatabases = new HashSet<>();
+    private final List<String> hidden = new ArrayList<>();
     private boolean hasEncryptedWal;
     private boolean hasEncryptedRelations;
 
@@ -104,6 +107,15 @@ public final class BackupListing {
                 || name.equals(NamingCatalog.MAP)
                 || name.equals("pg_control")
                 || path.isDirectlyBelow(KeyFileParts.DIRECTORY);
+    }
+
+    /** Notes a link in the place of one of PostgreSQL's own files or directories. The backup lacks what is behind it. */
+    public void addHidden(FilePath link) {
+        hidden.add(link.toString());
+    }
+
+    List<String> hidden() {
+        return hidden;
     }
 
     boolean hasDirectory(String path) {

@@ -2,53 +2,74 @@ package io.tidemark.pipeline.repository.catalog.cluster;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths.Length;
+import io.tidemark.pipeline.repository.catalog.cluster.ReplayedChange.Kind;
+import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import reactor.core.publisher.Flux;
 
 /**
  * Finds what a backup lacks of its cluster, from what a repository has of the backup. It reads the manifest and a few small catalogs. It reads the
  * backup's WAL only if a part is missing that the server may have created, moved or removed meanwhile.
- *
- * @param manifest emits all its lines to each subscriber; it need not be stored yet
  */
-public record ClusterProof(SealedObjects objects, Header backup, Flux<ManifestLine> manifest) {
+public record ClusterProof(BackedUpFiles files) {
     private static final int MOST_NAMED = 20;
 
-    /** Returns the paths of the missing parts. Waits, and fails with the errors of the repository. */
+    /** Returns the paths of the missing parts; the first ones with the names of their relations. Waits, and fails with the errors of the repository. */
     public List<String> missing() {
-        BackedUpFiles files = new BackedUpFiles(objects, backup, manifest);
-        return missing(files, new CapturedKeyFiles(objects, backup, files.captures()));
+        return missing(files.keyFiles(), new HashSet<>());
     }
 
-    /** Does the same for a caller that has seen pg_tde's files itself. */
-    public List<String> missing(KnownKeyFiles keyFiles) {
-        return missing(new BackedUpFiles(objects, backup, manifest), keyFiles);
-    }
-
-    private List<String> missing(BackedUpFiles files, KnownKeyFiles keyFiles) {
-        RequiredParts required = new RequiredParts(backup, files.listing(), files, keyFiles);
+    /**
+     * Does the same for a caller that has seen pg_tde's files itself.
+     *
+     * @param settled as for {@link RequiredParts}
+     */
+    public List<String> missing(KnownKeyFiles keyFiles, Set<Long> settled) {
+        RequiredParts required = new RequiredParts(files.backup(), files.listing(), files, keyFiles, settled);
         List<MissingPart> certain = required.missingByName();
         try {
             files.readMaps();
-            return topmost(unexplained(files, required.missing(), certain));
+            List<String> paths = topmost(unexplained(files, required.missing(), certain));
+            return IntStream.range(0, paths.size())
+                    .mapToObj(i -> i < MOST_NAMED ? named(paths.get(i)) : paths.get(i))
+                    .toList();
         } catch (RuntimeException unreadable) {
             if (certain.isEmpty() || !Unreadable.isFromRepository(unreadable)) {
                 throw unreadable;
             }
             return topmost(certain);
         }
+    }
+
+    private String named(String path) {
+        return RelationSegment.at(FilePath.parse(path))
+                .flatMap(file ->
+                        files.relation(file.locator().database(), file.locator().relation()))
+                .map(relation -> path + " (" + relation.name() + ")")
+                .orElse(path);
+    }
+
+    /** Whether one of the {@link #missing} parts is only a file of a relation, and not of a basic catalog. */
+    public static boolean isRelation(String part) {
+        return RelationSegment.at(FilePath.parse(part.split(" ", 2)[0]))
+                .filter(file -> file.locator().database() != 0 && !part.endsWith("(" + RelationNames.BASIC + ")"))
+                .isPresent();
     }
 
     private static Collection<MissingPart> unexplained(
@@ -85,6 +106,16 @@ public record ClusterProof(SealedObjects objects, Header backup, Flux<ManifestLi
         int slash = path.lastIndexOf('/');
         return slash > 0
                 && (directories.contains(path.substring(0, slash)) || isBelow(path.substring(0, slash), directories));
+    }
+
+    /** Returns a test for the relations whose files a record creates, moves or removes; empty for most records. */
+    public static Optional<Predicate<Length>> replacedBy(WalRecord record) {
+        return Optional.of(ReplayedChange.in(record))
+                .filter(changes -> !changes.isEmpty())
+                .map(Set::copyOf)
+                .map(changes -> relation -> changes.contains(Kind.RELATION.of(relation.database(), relation.file()))
+                        || changes.contains(Kind.DATABASE.of(relation.database()))
+                        || changes.contains(Kind.MANY_RELATIONS.any()));
     }
 
     /** Returns a sentence about a stored backup. */

@@ -17,6 +17,7 @@ import io.tidemark.sinks.StoreUnavailable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,11 +25,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says for the backups of one system whether they hold a whole cluster. The metadata of a manifest answer that at once. A backup of version 1.3.0
+ * Says for the backups of one system whether they hold a whole cluster. The metadata of a manifest answer that at once. A backup of version 1.4.0
  * or earlier has no such metadata, so it is read when somebody asks for it, and its verdict is remembered. Any thread may use this.
  */
 public final class ClusterVerdicts {
     private final Map<BackupLabel, Verdict> verdicts = new ConcurrentHashMap<>();
+    private final Set<BackupLabel> statedLacks = ConcurrentHashMap.newKeySet();
     private final AtomicLong linesRead = new AtomicLong();
     private volatile boolean hasNewest;
 
@@ -57,6 +59,7 @@ public final class ClusterVerdicts {
 
     /** Takes over what an earlier look into the repository has found out. Manifests never change. */
     public void takeOver(ClusterVerdicts earlier) {
+        statedLacks.addAll(earlier.statedLacks);
         earlier.verdicts.forEach((label, verdict) -> {
             if (verdict.failure() == null) {
                 verdicts.putIfAbsent(label, verdict);
@@ -92,15 +95,17 @@ public final class ClusterVerdicts {
         CatalogName manifest = new CatalogName.Manifest(backup.cluster().systemIdentifier(), backup.label());
         ObjectName name = manifest.objectName();
         try {
-            List<String> missing = WholeCluster.isStatedIn(await(objects.facts(name)))
-                    ? List.of()
-                    : new ClusterProof(
+            Facts facts = await(objects.facts(name));
+            Optional<String> stated = WholeCluster.lackIn(facts);
+            stated.ifPresent(any -> statedLacks.add(backup.label()));
+            List<String> missing = WholeCluster.isStatedIn(facts) || stated.isPresent()
+                    ? stated.stream().toList()
+                    : new ClusterProof(new BackedUpFiles(
                                     objects,
                                     backup,
                                     ManifestReader.lines(objects.file(name), name.value())
-                                            .doOnNext(line -> linesRead.incrementAndGet()))
+                                            .doOnNext(line -> linesRead.incrementAndGet())))
                             .missing();
-
             if (missing.isEmpty() || RequiredParts.isExcerpt(backup, missing)) {
                 return new Verdict(missing, null, null);
             }
@@ -118,6 +123,11 @@ public final class ClusterVerdicts {
             }
             return new Verdict(List.of(), null, failure);
         }
+    }
+
+    /** Whether a backup that was judged has failed when it was taken, because it had found the fault itself. */
+    public boolean hasReportedItself(BackupLabel label) {
+        return statedLacks.contains(label);
     }
 
     /** Returns how many lines of manifests the verdicts have cost. */

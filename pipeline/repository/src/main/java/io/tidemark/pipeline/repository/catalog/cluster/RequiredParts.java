@@ -5,8 +5,7 @@ import static io.tidemark.crypto.postgres.RelFileLocator.GLOBAL_TABLESPACE;
 import static io.tidemark.pipeline.repository.catalog.cluster.ReplayedChange.oid;
 
 import io.tidemark.pipeline.postgres.PgControl;
-import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
-import io.tidemark.pipeline.postgres.wal.heap.HeapPage;
+import io.tidemark.pipeline.postgres.wal.heap.CatalogRow.LoggedFile;
 import io.tidemark.pipeline.postgres.wal.heap.HeapRow;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.repository.catalog.cluster.ReplayedChange.Kind;
@@ -17,16 +16,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a backup with what its cluster must have. The backup's own catalogs say which tablespaces and databases there are, and in which files
- * their basic catalogs are. It does no I/O of its own. One use.
+ * Compares a backup with what its cluster must have. The backup's own catalogs say which databases there are, and in which files
+ * their logged relations are. It does no I/O of its own. One use.
  *
  * <p>Source: PostgreSQL 15 to 19, bin/initdb/initdb.c, catalog/pg_database.h, common/relpath.c.
  */
@@ -62,14 +61,15 @@ public final class RequiredParts {
 
     private static final String GLOBAL = "global";
 
-    /** The OID of {@code pg_tablespace}. */
-    public static final long TABLESPACES = 1213;
+    private static final long FIRST_OF_USERS = 16_384;
 
     /** These catalogs are never empty: those of tablespaces, types, columns, functions, relations, roles and databases. */
-    private static final Set<Long> WITH_ROWS = Set.of(TABLESPACES, 1247L, 1249L, 1255L, 1259L, 1260L, 1262L);
+    private static final Set<Long> WITH_ROWS = Set.of(1213L, 1247L, 1249L, 1255L, 1259L, 1260L, 1262L);
 
     private static final int CONNECTION_LIMIT_AT = 80;
     private static final int INVALID = -2;
+    private static final int FROZEN_XID_AT = 84;
+    private static final int OLDEST_MULTI_AT = 88;
     private static final int TABLESPACE_AT = 92;
 
     private final Header backup;
@@ -79,9 +79,12 @@ public final class RequiredParts {
     private final TransactionLogs logs;
     private final List<MissingPart> missing = new ArrayList<>();
     private final Set<Long> databases = new HashSet<>();
-    private boolean hasTablespaces;
+    private final Set<Long> settled;
 
-    public RequiredParts(Header backup, BackupListing listing, ClusterFiles files, KnownKeyFiles keyFiles) {
+    /** @param settled the databases that are known to have all their relations. This comparison skips their {@code pg_class}, and adds others */
+    public RequiredParts(
+            Header backup, BackupListing listing, ClusterFiles files, KnownKeyFiles keyFiles, Set<Long> settled) {
+        this.settled = settled;
         this.backup = backup;
         this.listing = listing;
         this.files = files;
@@ -109,26 +112,38 @@ public final class RequiredParts {
 
     /** Returns the parts that each cluster has, and that the backup lacks. This reads no file. */
     List<MissingPart> missingByName() {
-        return Stream.concat(
+        return Stream.of(
                         DIRECTORIES.stream().filter(path -> !listing.hasDirectory(path)),
                         Stream.of(VERSION, PgControl.PATH, GLOBAL + "/" + NamingCatalog.MAP)
-                                .filter(path -> !listing.hasFile(path)))
+                                .filter(path -> !listing.hasFile(path)),
+                        listing.hidden().stream())
+                .flatMap(paths -> paths)
                 .map(MissingPart::of)
                 .toList();
     }
 
     List<MissingPart> missing() {
         missing.addAll(missingByName());
-        if (listing.hasFile(PgControl.PATH)) {
-            files.beginning(FilePath.of(PgControl.PATH)).map(logs::missing).ifPresent(missing::addAll);
-        }
-        Map<Long, Long> shared = mappedCatalogs(GLOBAL, 0, missing);
-        rows(GLOBAL, shared.get(TABLESPACES), this::tablespace);
+        Long pgDatabase = mappedCatalogs(GLOBAL, 0, missing).get(NamingCatalog.DATABASE.table());
         List<HeapRow> all = new ArrayList<>();
-        rows(GLOBAL, shared.get(NamingCatalog.DATABASE.table()), row -> all.add(fixedColumns(row)));
+        if (pgDatabase != null && listing.hasRows(GLOBAL, pgDatabase)) {
+            files.rows(FilePath.of(GLOBAL + "/" + pgDatabase), row -> all.add(fixedColumns(row)));
+        }
+        // An interrupted DROP DATABASE leaves an invalid database, with any rest of its files. VACUUM ignores it too.
+        all.removeIf(row -> row.columns().remaining() < TABLESPACE_AT + Integer.BYTES
+                || columns(row).getInt(CONNECTION_LIMIT_AT) == INVALID);
+        if (listing.hasFile(PgControl.PATH)) {
+            files.beginning(FilePath.of(PgControl.PATH))
+                    .map(control -> logs.missing(control, column(all, FROZEN_XID_AT), column(all, OLDEST_MULTI_AT)))
+                    .ifPresent(missing::addAll);
+        }
         all.forEach(this::database);
         missing.addAll(new KeyFileParts(backup, listing, files, keyFiles).missing(databases));
         return missing;
+    }
+
+    private static List<Long> column(List<HeapRow> rows, int at) {
+        return rows.stream().map(row -> oid(columns(row), at)).toList();
     }
 
     /** Requires the files that a relation map names, and returns the map. */
@@ -155,16 +170,6 @@ public final class RequiredParts {
         return map;
     }
 
-    /** Passes on the rows that no transaction has deleted, each lent during the call. */
-    private void rows(String directory, @Nullable Long file, Consumer<HeapRow> rows) {
-        if (file != null && listing.hasRows(directory, file)) {
-            files.pages(
-                    FilePath.of(directory + "/" + file),
-                    page -> new HeapPage(page)
-                            .rows().stream().filter(HeapRow::seemsCurrent).forEach(rows));
-        }
-    }
-
     private static ByteBuffer columns(HeapRow row) {
         return row.columns().slice().order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -176,71 +181,67 @@ public final class RequiredParts {
         return row.with(ByteBuffer.wrap(copy));
     }
 
-    private void tablespace(HeapRow row) {
-        long oid = row.columns().remaining() < Integer.BYTES ? DEFAULT_TABLESPACE : oid(columns(row), 0);
-        if (oid == DEFAULT_TABLESPACE || oid == GLOBAL_TABLESPACE) {
-            return;
-        }
-        hasTablespaces = true;
-        if (!listing.hasDirectory(directoryOf(oid)) && logs.hasCommitted(row.madeBy())) {
-            missing.add(MissingPart.of(directoryOf(oid), Kind.TABLESPACE.of(oid)));
-        }
-    }
-
-    private String directoryOf(long tablespace) {
+    static String directoryOf(Header backup, long tablespace) {
         return tablespace == DEFAULT_TABLESPACE
                 ? "base"
                 : "pg_tblspc/" + tablespace + "/" + backup.cluster().tablespaceDirectory();
     }
 
-    /** An interrupted DROP DATABASE leaves an invalid database, with any rest of its files. */
     private void database(HeapRow row) {
-        ByteBuffer columns = columns(row);
-        if (columns.limit() < TABLESPACE_AT + Integer.BYTES || columns.getInt(CONNECTION_LIMIT_AT) == INVALID) {
-            return;
-        }
-        long oid = oid(columns, 0);
-        String directory = directoryOf(oid(columns, TABLESPACE_AT)) + "/" + oid;
+        long oid = oid(columns(row), 0);
+        String directory = directoryOf(backup, oid(columns(row), TABLESPACE_AT)) + "/" + oid;
         List<MissingPart> own = new ArrayList<>();
         if (listing.hasDirectory(directory)) {
             if (!listing.hasFile(directory + "/" + VERSION)) {
                 own.add(MissingPart.of(directory + "/" + VERSION, Kind.DATABASE.of(oid)));
             }
-            Long relations = mappedCatalogs(directory, oid, own).get(NamingCatalog.RELATION.table());
-            rows(directory, hasTablespaces ? relations : null, relation -> relation(oid, relation, own));
+            Long pgClass = mappedCatalogs(directory, oid, own).get(NamingCatalog.RELATION.table());
+            if (pgClass != null && listing.hasRows(directory, pgClass) && !settled.contains(oid)) {
+                relations(oid, directory, pgClass, own);
+            }
         } else {
             own.add(MissingPart.of(directory, Kind.DATABASE.of(oid)));
         }
         // The row of a CREATE DATABASE that has failed, or that still runs, looks like any other.
-        if (own.isEmpty() || logs.hasCommitted(row.madeBy())) {
+        if (own.isEmpty() || logs.hasCommitted(row.openCreator())) {
             databases.add(oid);
             missing.addAll(own);
         }
     }
 
-    /** A database has no fixed files in another tablespace. Only its relations show that it needs a directory there. */
-    private void relation(long database, HeapRow row, List<MissingPart> into) {
-        CatalogRow.Relation relation = inOtherTablespace(row, backup.cluster().postgres());
-        if (relation == null) {
-            return;
+    /**
+     * Requires the first file of each logged relation. A tablespace is needed only for the relations in it: one for temporary files may be empty. An
+     * extension's access method may keep its rows elsewhere, so it counts only if it has a file for any relation, or if it may be pg_tde's.
+     */
+    private void relations(long database, String own, long pgClass, List<MissingPart> into) {
+        Set<Long> methodsWithFiles = new HashSet<>();
+        Map<LoggedFile, Long> absent = new LinkedHashMap<>();
+        LongFunction<String> directory =
+                tablespace -> tablespace == 0 ? own : directoryOf(backup, tablespace) + "/" + database;
+        boolean isRead = files.relations(
+                FilePath.of(own + "/" + pgClass), backup.cluster().postgres(), (file, creator) -> {
+                    if (listing.hasRelation(directory.apply(file.tablespace()), file.number())) {
+                        methodsWithFiles.add(file.method());
+                    } else if (file.tablespace() != GLOBAL_TABLESPACE) {
+                        absent.put(file, creator);
+                    }
+                });
+        boolean hasKeys = listing.hasFile(KeyFileParts.DIRECTORY + "/" + database + "_keys");
+        absent.keySet()
+                .removeIf(file ->
+                        file.method() >= FIRST_OF_USERS && !hasKeys && !methodsWithFiles.contains(file.method()));
+        if (isRead && absent.isEmpty()) {
+            settled.add(database);
         }
-        String directory = directoryOf(relation.tablespace()) + "/" + database;
-        if (!listing.hasRelation(directory, relation.file()) && logs.hasCommitted(row.madeBy())) {
-            into.add(MissingPart.of(
-                    listing.hasDirectory(directory) ? directory + "/" + relation.file() : directory,
-                    Kind.DATABASE.of(database),
-                    Kind.RELATION.of(database, relation.file()),
-                    Kind.MANY_RELATIONS.any()));
-        }
-    }
-
-    /** Returns what a row of {@code pg_class} says about a file outside of its database's own tablespace; null for all other rows. */
-    public static CatalogRow.@Nullable Relation inOtherTablespace(HeapRow row, int postgres) {
-        return CatalogRow.ofRelation(row.columns(), postgres)
-                .map(CatalogRow::relation)
-                .filter(relation -> relation.file() != 0
-                        && relation.tablespace() != 0
-                        && relation.tablespace() != GLOBAL_TABLESPACE)
-                .orElse(null);
+        absent.forEach((file, creator) -> {
+            String place = directory.apply(file.tablespace());
+            if (logs.hasCommitted(creator)) {
+                into.add(MissingPart.of(
+                        listing.hasDirectory(place) ? place + "/" + file.number() : place,
+                        Kind.DATABASE.of(database),
+                        Kind.RELATION.of(database, file.number()),
+                        Kind.MANY_RELATIONS.any()));
+            }
+        });
     }
 }

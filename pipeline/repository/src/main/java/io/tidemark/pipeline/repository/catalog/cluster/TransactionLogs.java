@@ -19,7 +19,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * The files in {@code pg_xact} and {@code pg_multixact}. The control file says which transactions and multixacts they must cover.
+ * The files in {@code pg_xact} and {@code pg_multixact}. They must cover the IDs from the oldest one that a database may still have to
+ * the next one of the control file.
  *
  * <p>Source: PostgreSQL 15 to 19, access/transam/clog.c, multixact.c and slru.c.
  */
@@ -29,9 +30,19 @@ record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files)
     private static final long IDS = 1L << 32;
     private static final int FIRST_NORMAL_XID = 3;
 
-    List<MissingPart> missing(byte[] control) {
+    /**
+     * @param frozenXids {@code datfrozenxid} of all databases
+     * @param oldestMultis their {@code datminmxid}
+     */
+    List<MissingPart> missing(byte[] control, List<Long> frozenXids, List<Long> oldestMultis) {
         String where = PgControl.PATH + " of backup " + backup.label();
-        PgControl.Counters ids = PgControl.counters(ByteBuffer.wrap(control), where);
+        PgControl.Counters stated = PgControl.counters(ByteBuffer.wrap(control), where);
+        PgControl.Counters ids = new PgControl.Counters(
+                oldest(stated.oldestXid(), frozenXids, stated.nextXid()),
+                stated.nextXid(),
+                oldest(stated.oldestMulti(), oldestMultis, stated.nextMulti()),
+                stated.nextMulti(),
+                stated.nextMember());
         // The control file is copied last. After a later checkpoint it covers segments that began when their directory
         // had been copied.
         boolean isLater =
@@ -45,6 +56,18 @@ record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files)
         absent(MEMBERS, members(ids), isLater)
                 .forEach(number -> missing.add(part(MEMBERS, number, Kind.MEMBERS_SEGMENT, Kind.MULTIXACT_TRUNCATION)));
         return missing;
+    }
+
+    /**
+     * Returns the oldest ID that is needed. VACUUM removes segments by the limits of the databases, and a crash before the next checkpoint leaves the
+     * control file's limit as it was. Either may be the later one in a backup. IDs wrap around, so they are compared by their distance from the next one.
+     */
+    private static long oldest(long ofControl, List<Long> ofDatabases, long next) {
+        long age = ofDatabases.stream()
+                .mapToLong(id -> Math.max(0, (int) (next - id)))
+                .max()
+                .orElse(IDS);
+        return age < Math.floorMod(next - ofControl, IDS) ? Math.floorMod(next - age, IDS) : ofControl;
     }
 
     /** Returns the segments from the oldest ID to the last one that was used. IDs wrap around. */
@@ -92,7 +115,7 @@ record TransactionLogs(Header backup, BackupListing listing, ClusterFiles files)
         return layout().segmentBytes() * 4;
     }
 
-    /** Whether a transaction has committed. Without its bits it counts as committed, because VACUUM removes the rows of others before the bits. */
+    /** Whether a transaction has committed; true for 0. Without its bits it counts as committed, because VACUUM removes the rows of others before the bits. */
     boolean hasCommitted(long xid) {
         long segment = xid / xidsInSegment();
         int at = (int) (xid % xidsInSegment() / 4);

@@ -36,7 +36,7 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
          */
         public String wayOut(String forDamagedObject) {
             return damage.kind() == Damage.Kind.INCOMPLETE
-                    ? "take a new backup now (`tidemark backup`). Then remove the incomplete one: "
+                    ? "take a new backup now (`tidemark backup`); if the server lacks that part too, it says what to do. Then remove the incomplete one: "
                             + ShownCommand.of("expire", backups.get(0))
                             + ". If no earlier backup is left, it stays until retention.window no longer needs it"
                     : forDamagedObject;

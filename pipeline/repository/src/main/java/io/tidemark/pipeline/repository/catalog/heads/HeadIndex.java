@@ -78,7 +78,7 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
                         ? new BackupHeads.Totals(
                                 json.whole("bytes", 0, Long.MAX_VALUE), json.whole("badBlocks", 0, Long.MAX_VALUE))
                         : null,
-                json.has("wholeCluster"));
+                json.has("wholeCluster") && json.whole("wholeCluster", 0, Long.MAX_VALUE) >= WholeCluster.RULES);
     }
 
     private static byte[] text(Content content) {
@@ -124,7 +124,7 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
                 out.name("bytes").value(totals.bytes()).name("badBlocks").value(totals.badBlocks());
             }
             if (head.isWhole()) {
-                out.name("wholeCluster").value(1);
+                out.name("wholeCluster").value(WholeCluster.RULES);
             }
         });
     }

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.ForeignObject;
 import io.tidemark.pipeline.postgres.wal.Seam;
+import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.repository.catalog.branch.Conflict;
 import io.tidemark.pipeline.repository.catalog.branch.KeptBranch;
@@ -134,9 +135,10 @@ record ConflictSearch(Inventory system, TimelineMarks marks) {
     }
 
     private CatalogName normal(String file) {
-        return WalSegmentName.isName(file)
-                ? new CatalogName.Segment(system.system(), WalSegmentName.parse(file))
-                : new CatalogName.History(system.system(), TimelineId.parse(file.substring(0, file.indexOf('.'))));
+        WalFileName name = WalFileName.parse(file).orElseThrow();
+        return name instanceof WalFileName.Segment segment
+                ? new CatalogName.Segment(system.system(), segment.name())
+                : new CatalogName.History(system.system(), name.timeline());
     }
 
     private Optional<Facts> facts(CatalogName name) {

@@ -329,7 +329,7 @@ public final class Inventory {
 
     /** Returns the recorded damage, and the backups that {@link WholeBackups#incomplete} knows. A later call may know more of them. */
     public KnownDamage damage() {
-        return recordedDamage().and(whole().incomplete(), unexpired()::contains);
+        return recordedDamage().and(whole().incomplete(), whole()::matters);
     }
 
     /** Returns the damage that the repository remembers, as far as it matters. */

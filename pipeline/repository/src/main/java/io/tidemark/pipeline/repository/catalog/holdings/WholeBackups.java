@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.SortedMap;
 
 /**
- * Says whether the backups of one system hold a whole cluster. Those of version 1.3.0 and earlier must be read for that, and there may be hundreds. So
+ * Says whether the backups of one system hold a whole cluster. Those of version 1.4.0 and earlier must be read for that, and there may be hundreds. So
  * a report reads the newest ones, and a caller asks for each further one on which its answer rests. The methods wait, and fail if the store does not answer.
  */
 public record WholeBackups(Inventory system, ClusterVerdicts verdicts) {
@@ -48,6 +48,15 @@ public record WholeBackups(Inventory system, ClusterVerdicts verdicts) {
         SortedMap<BackupLabel, Damage> all = verdicts.incomplete();
         all.keySet().retainAll(system.manifests().keySet());
         return all;
+    }
+
+    /** Whether an incomplete backup is worth a finding. A fault of the server that a backup has reported ends with the next whole backup. */
+    boolean matters(BackupLabel incomplete) {
+        return system.unexpired().contains(incomplete)
+                && !(verdicts.hasReportedItself(incomplete)
+                        && system.keptBackups().stream()
+                                .takeWhile(backup -> !backup.label().equals(incomplete))
+                                .anyMatch(later -> system.heads().isWhole(later.label())));
     }
 
     /** Reads the newest backups of which the index or their metadata show that they are not proven. */

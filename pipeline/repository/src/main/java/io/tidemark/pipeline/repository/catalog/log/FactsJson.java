@@ -76,7 +76,7 @@ final class FactsJson {
         add(json, "names", facts.names(), FactsJson::named);
         add(json, "transactions", facts.transactions(), one -> numbers(List.of(one.xid(), one.records(), one.bytes())));
         if (!facts.changed().equals(ChangedFiles.UNKNOWN)) {
-            json.add("changed", changed(facts.changed()));
+            json.add("changed", ChangedJson.write(facts.changed()));
         }
         Seam seam = facts.seam();
         if (seam != null) {
@@ -149,7 +149,9 @@ final class FactsJson {
                             .map(one -> Lsn.parse(one.getAsString()))
                             .toList(),
                     cut(json),
-                    json.get("changed") instanceof JsonObject changed ? changed(changed) : ChangedFiles.UNKNOWN,
+                    json.get("changed") instanceof JsonObject changed
+                            ? ChangedJson.read(changed)
+                            : ChangedFiles.UNKNOWN,
                     json.get("seam") instanceof JsonObject seam ? SeamJson.read(seam) : null);
             return json.has(ANY_LENGTH) ? facts : LongEnds.ofEarlierRelease(facts);
         } catch (IllegalArgumentException refused) {
@@ -158,18 +160,6 @@ final class FactsJson {
             // A field is missing, or has another type.
             throw new IllegalArgumentException("not the metadata of a segment: " + refused.getMessage(), refused);
         }
-    }
-
-    private static JsonObject changed(ChangedFiles files) {
-        JsonObject json = new JsonObject();
-        add(json, "inserted", files.inserted(), JsonPrimitive::new);
-        add(json, "updated", files.updated(), JsonPrimitive::new);
-        add(json, "deleted", files.deleted(), JsonPrimitive::new);
-        return json;
-    }
-
-    private static ChangedFiles changed(JsonObject json) {
-        return new ChangedFiles(numbers(json, "inserted"), numbers(json, "updated"), numbers(json, "deleted"));
     }
 
     private static JsonObject ends(LogFacts.Ends ends) {
@@ -263,7 +253,7 @@ final class FactsJson {
         return json;
     }
 
-    private static <T> void add(JsonObject json, String name, List<T> all, Function<T, JsonElement> write) {
+    static <T> void add(JsonObject json, String name, List<T> all, Function<T, JsonElement> write) {
         if (!all.isEmpty()) {
             JsonArray array = new JsonArray(all.size());
             all.forEach(one -> array.add(write.apply(one)));
@@ -271,7 +261,7 @@ final class FactsJson {
         }
     }
 
-    private static JsonArray numbers(List<Long> numbers) {
+    static JsonArray numbers(List<Long> numbers) {
         JsonArray array = new JsonArray(numbers.size());
         numbers.forEach(array::add);
         return array;
@@ -283,11 +273,11 @@ final class FactsJson {
         return all;
     }
 
-    private static List<JsonElement> elements(JsonObject json, String name) {
+    static List<JsonElement> elements(JsonObject json, String name) {
         return json.get(name) instanceof JsonArray array ? array.asList() : List.of();
     }
 
-    private static List<Long> numbers(JsonObject json, String name) {
+    static List<Long> numbers(JsonObject json, String name) {
         return elements(json, name).stream().map(JsonElement::getAsLong).toList();
     }
 

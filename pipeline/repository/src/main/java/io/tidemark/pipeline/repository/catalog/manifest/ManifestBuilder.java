@@ -104,6 +104,10 @@ public final class ManifestBuilder {
 
     /** A manifest that can be uploaded. */
     public record Made(ManifestLine.Footer footer, Spill spill, Spill.Run run, Facts facts) {
+        public Made with(Facts others) {
+            return new Made(footer, spill, run, others);
+        }
+
         /** @param files reads the temporary file */
         public SealedBody body(Scheduler files) {
             return SealedBody.ofFrames(() -> frames().subscribeOn(files), () -> facts);

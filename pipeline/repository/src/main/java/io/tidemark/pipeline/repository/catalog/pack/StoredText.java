@@ -99,7 +99,8 @@ public final class StoredText {
         return part(file, 0);
     }
 
-    private Mono<byte[]> part(StoredFile file, long from) {
+    /** Returns the content of a file from a position on, up to 4 MiB. */
+    public Mono<byte[]> part(StoredFile file, long from) {
         ChunkReference layout = file.layout();
         if (layout == null) {
             return Mono.just(new byte[0]);

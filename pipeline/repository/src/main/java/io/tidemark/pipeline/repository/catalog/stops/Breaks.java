@@ -117,7 +117,7 @@ public final class Breaks {
         return within;
     }
 
-    /** Forgets what is known of the beginning of a segment. */
+    /** Forgets a break before a segment, because that segment or its predecessor was replaced. */
     void forget(WalSegmentName segment) {
         found.remove(segment);
     }

@@ -59,7 +59,7 @@ public final class ReplayStops {
     private long skipped;
     private boolean wasLimited;
 
-    /** Makes the next search begin anew, unless the first one took several rounds. What was found stays known. */
+    /** Makes the next search ask all segments again. It does not in an archive that was too large for one search, because that would never end. */
     public void searchAgain() {
         searched = wasLimited ? searched : new SegmentRuns();
     }

@@ -132,7 +132,7 @@ public final class Branches {
                 .findFirst();
     }
 
-    /** Returns the segments at which replay ends, whichever branch it follows. */
+    /** Returns the segments at which replay ends. A border between two branches is not among them, because the restore chooses one branch. */
     public SortedMap<WalSegmentName, ReplayStops.Stop> stops() {
         return Collections.unmodifiableSortedMap(stops);
     }

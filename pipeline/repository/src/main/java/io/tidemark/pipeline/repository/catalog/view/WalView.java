@@ -47,8 +47,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which WAL one system has in a repository, and where a recovery can go with it. Every report, the expiry and the searches ask this class, and
- * the plan of a restore uses its rules. It reads what its inventory has not read yet. For one thread.
+ * Says which WAL one system has in a repository, and where a recovery can go with it. Reports, expiry and searches ask this class, and
+ * the plan of a restore uses its rules. A method waits for the store if the inventory lacks a part that it needs. For one thread.
  *
  * <ol>
  *   <li>{@link #model} has all WAL that is stored in any form, as {@link ReadableWal} adds it up.
@@ -67,12 +67,12 @@ public final class WalView {
     private final Map<WalSegmentSize, SegmentRuns> readable = new HashMap<>();
     private @Nullable List<Conflict> conflicts;
 
-    /** Reads the history files. One that cannot be read counts as missing. */
+    /** Reads the history files. A history file that cannot be read counts as missing. */
     public WalView(Inventory system) {
         this(system, new ReplayStops());
     }
 
-    /** @param stops what the caller knows of them. This view adds what it finds */
+    /** @param stops the stops of replay that earlier views have found. This view adds its own */
     public WalView(Inventory system, ReplayStops stops) {
         this.stops = stops;
         this.system = system;
