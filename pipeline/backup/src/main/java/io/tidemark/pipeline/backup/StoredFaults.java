@@ -31,7 +31,7 @@ final class StoredFaults {
                     "backup " + result.header().label() + " is stored, but it lacks " + result.lacks()
                             + ", which its cluster needs. It replaces no sound backup",
                     "check these paths in the data directory: a backup skips links, except pg_wal and those of tablespaces. Restores take the last"
-                            + " sound backup, so `tidemark extract` gets a lost table back. To accept a loss, drop the relation, or rewrite it with"
+                            + " sound backup, so the command extract gets a lost table back. To accept a loss, drop the relation, or rewrite it with"
                             + " VACUUM FULL or REINDEX. Then take another backup");
         }
     }
