@@ -37,7 +37,7 @@ final class RequestCountTest {
             GET .*/pack/.*, GET .*/pack/.*
             PUT .*/pack/.*
             LIST .*/wal/.*/, LIST .*/pack/
-            GET .*/wal/.*, GET .*/wal/.*
+            GET .*/wal/.*, GET .*/wal/.*, GET .*/wal/.*
             PUT .*/manifest
             """;
 

@@ -73,8 +73,11 @@ public final class LostPages {
     }
 
     /** Waits, and fails if the store does not answer. */
-    public List<Loss> find() {
+    public List<Loss> find(RecentGrowth recent) {
         keepEarlierOnes();
+        if (recent.fits(sizes, baseline)) {
+            return losses;
+        }
         Set<Long> known =
                 losses.stream().map(loss -> loss.shortened().left().relation()).collect(Collectors.toSet());
         Map<Long, Suspect> open = new TreeMap<>();

@@ -12,8 +12,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Remembers how many pages the main fork of each logged relation has in a backup. It takes eight bytes for a relation. One thread fills it; afterwards
@@ -21,6 +21,8 @@ import java.util.stream.LongStream;
  */
 public final class RelationSizes {
     private static final long LOWER_HALF = 0xFFFFFFFFL;
+
+    private static final long[] NONE = {};
 
     private final int pageBytes;
     private final int segmentPages;
@@ -57,7 +59,7 @@ public final class RelationSizes {
 
     /** Returns the length that PostgreSQL would see: a relation ends in its first segment that is not full. Empty if it has no file, or is unlogged. */
     OptionalLong pages(long database, long file) {
-        long[] all = of(database);
+        long[] all = sorted().getOrDefault(database, NONE);
         // While a database is moved, it has its files twice. This finds the longer one.
         int at = -Arrays.binarySearch(all, file << Integer.SIZE | LOWER_HALF) - 2;
         long key = Length.relation(database, file);
@@ -76,18 +78,17 @@ public final class RelationSizes {
         return pages(length.database(), length.file()).orElse(Long.MAX_VALUE) < length.pages();
     }
 
-    /** Passes on each relation with its length. */
-    void forEach(Consumer<Length> lengths) {
-        of(0);
-        sorted.forEach((database, all) -> Arrays.stream(all)
-                .map(value -> value >>> Integer.SIZE)
-                .forEach(file ->
-                        pages(database, file).ifPresent(pages -> lengths.accept(new Length(database, file, pages)))));
+    /** Returns each relation with its length. */
+    Stream<Length> all() {
+        return sorted().entrySet().stream()
+                .flatMap(database -> Arrays.stream(database.getValue())
+                        .map(value -> value >>> Integer.SIZE)
+                        .mapToObj(file -> new Length(database.getKey(), file, pages(database.getKey(), file).orElse(0))));
     }
 
-    private synchronized long[] of(long database) {
+    private synchronized Map<Long, long[]> sorted() {
         added.forEach((one, values) -> sorted.put(one, values.build().sorted().toArray()));
         added.clear();
-        return sorted.getOrDefault(database, new long[0]);
+        return sorted;
     }
 }

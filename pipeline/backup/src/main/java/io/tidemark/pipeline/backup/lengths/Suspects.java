@@ -29,7 +29,7 @@ import java.util.TreeMap;
  */
 final class Suspects {
     /** The archiver indexes older segments, so only so many are asked one by one. */
-    private static final int NEWEST_SEGMENTS = 2 * IndexKeeper.MOST_NEW_SEGMENTS;
+    static final int NEWEST_SEGMENTS = 2 * IndexKeeper.MOST_NEW_SEGMENTS;
 
     private final Header backup;
     private final RelationSizes sizes;
@@ -76,7 +76,7 @@ final class Suspects {
                                 this::mayTell),
                 this::take);
         if (sound != null) {
-            baseline.sizes().forEach(had -> suspect(new Suspect(had, sound.redo(), /* isOfBackup= */ true)));
+            baseline.sizes().all().forEach(had -> suspect(new Suspect(had, sound.redo(), /* isOfBackup= */ true)));
         }
         return found.values();
     }

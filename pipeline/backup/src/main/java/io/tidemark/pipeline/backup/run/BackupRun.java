@@ -9,6 +9,7 @@ import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.lengths.Baseline;
+import io.tidemark.pipeline.backup.lengths.RecentGrowth;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupResult;
@@ -34,9 +35,11 @@ import io.tidemark.pipeline.repository.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.repository.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.stage.Compress;
 import io.tidemark.pipeline.repository.stage.Spill;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,6 +188,19 @@ public final class BackupRun implements AutoCloseable {
     /** Notes a link that the backup has skipped, although PostgreSQL's own files are behind it. */
     public void skipped(FilePath link) {
         guard.hides(link);
+    }
+
+    /**
+     * Reads ahead what {@link #publish} needs to know of the WAL before this backup.
+     *
+     * @param listed the last directory of that WAL in the first repository
+     */
+    public Mono<Void> readAhead(Header header, List<StoredObject> listed) {
+        return Mono.fromFuture(baseline)
+                .flatMap(known -> RecentGrowth.read(targets.remaining().get(0).objects(), header, known, listed))
+                .onErrorComplete(Unreadable::isFromRepository)
+                .doOnNext(guard::know)
+                .then();
     }
 
     /** Adds fields to the metadata of the manifest, for the next backup. */

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
 import io.tidemark.pipeline.backup.lengths.Baseline;
 import io.tidemark.pipeline.backup.lengths.LostPages;
+import io.tidemark.pipeline.backup.lengths.RecentGrowth;
 import io.tidemark.pipeline.backup.lengths.RelationSizes;
 import io.tidemark.pipeline.backup.lengths.Shortened;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
@@ -46,6 +47,7 @@ public final class ClusterGuard implements KnownKeyFiles {
     private final RelationSizes sizes;
     private final Queue<FilePath> hidden = new ConcurrentLinkedQueue<>();
     private final Set<Long> settled = new HashSet<>();
+    private volatile RecentGrowth recent = RecentGrowth.UNKNOWN;
 
     /** @param text what the backup lacks, for people; null if it holds a whole cluster */
     record Lacks(@Nullable String text, List<Shortened> shortened) {
@@ -76,6 +78,10 @@ public final class ClusterGuard implements KnownKeyFiles {
         listing.add(entry);
         sizes.add(entry);
     }
+
+    void know(RecentGrowth growth) {
+ recent = growth;
+ }
 
     /** Notes a link that the backup has skipped, although PostgreSQL's own files are behind it. Any thread may call this. */
     void hides(FilePath link) {
@@ -126,7 +132,7 @@ public final class ClusterGuard implements KnownKeyFiles {
             return read.get(0);
         };
         List<String> parts = new ArrayList<>(seesAll(backup) ? List.of() : missing(files.get()));
-        List<LostPages.Loss> losses = new LostPages(objects, backup, sizes, baseline, files).find();
+        List<LostPages.Loss> losses = new LostPages(objects, backup, sizes, baseline, files).find(recent);
         losses.forEach(loss -> parts.add(loss.text()));
         return new Lacks(
                 parts.isEmpty() ? null : ClusterProof.text(parts),

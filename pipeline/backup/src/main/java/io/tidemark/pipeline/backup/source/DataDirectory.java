@@ -175,7 +175,7 @@ record DataDirectory(
         return new TablespaceSource(
                 Long.parseLong(name),
                 location,
-                Files.isDirectory(content) ? content.toRealPath() : null,
+                Files.isDirectory(content) ? content.toRealPath() : content,
                 FileStat.of(location),
                 inside ? FilePath.relativeTo(root, location) : null);
     }

@@ -337,8 +337,9 @@ public final class OnlineBackup {
                     .ifPresent(late -> late.forEach(target ->
                             targets.drop(target, new DeadlinePassed("the backup's WAL did not arrive in time"))));
             SoundRecords sound = new SoundRecords(header, span);
-            awaitDone(targets.require(
-                    target -> together(requireOwnWal(target), sound.requireIn(target, arrival.lastListed(target)))));
+            awaitDone(together(
+                    run.readAhead(header, arrival.lastListed(targets.remaining().get(0))),
+                    targets.require(target -> together(requireOwnWal(target), sound.requireIn(target, arrival.lastListed(target))))));
             judgeTornPages();
         }
 

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.LinkTarget;
 import io.tidemark.pipeline.repository.catalog.manifest.RelationSegment;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -153,9 +154,8 @@ final class SourceWalk implements AutoCloseable {
     private SourceEntry tablespaceLink(FilePath path, Path onDisk, FileStat stat) throws IOException {
         for (TablespaceSource tablespace : source.tablespaces()) {
             if (tablespace.link().equals(path)) {
-                Path content = tablespace.content();
-                if (content != null) {
-                    levels.push(OpenDirectory.ofOne(path, content));
+                if (Files.isDirectory(tablespace.content())) {
+ levels.push(OpenDirectory.ofOne(path, tablespace.content()));
                 }
                 return new SourceLink(path, stat, LinkTarget.of(tablespace.location()));
             }

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * A tablespace that is a link in {@code pg_tblspc}.
  *
  * @param location target of the link, without further links
- * @param content the directory in it that belongs to this server's version and is backed up, without links. Null if it is not there, as in a
+ * @param content the directory in it that belongs to this server's version and is backed up, without links. It may be missing, as in a
  *     tablespace for temporary files after a reboot
  * @param inside path of the location in the data directory; null if it lies outside
  */
 record TablespaceSource(
         long oid,
         Path location,
-        @Nullable Path content,
+        Path content,
         FileStat stat,
         @Nullable FilePath inside) {
     FilePath link() {
