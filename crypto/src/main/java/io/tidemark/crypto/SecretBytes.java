@@ -66,9 +66,18 @@ public final class SecretBytes implements AutoCloseable {
         return "SecretBytes[" + bytes.length + "]";
     }
 
+    /** The bytes were used after {@link #close}. A step of an operation that was cancelled may do that. */
+    public static final class Wiped extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        private Wiped() {
+            super("secret bytes used after they were wiped");
+        }
+    }
+
     private byte[] open() {
         if (closed) {
-            throw new IllegalStateException("secret bytes used after they were wiped");
+            throw new Wiped();
         }
         return bytes;
     }

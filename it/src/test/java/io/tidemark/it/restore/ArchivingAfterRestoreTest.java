@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.tools.scratch.Programs;
 import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -16,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Production gets the {@code archive_command} of its backup, so {@code restore --start} says whether that still archives. */
+/** Production that has lost its directory gets the {@code archive_command} of its backup, so {@code restore --start} fails unless that still archives. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class ArchivingAfterRestoreTest {
     private static final String SLOTS = "logical replication slots";
@@ -28,14 +31,14 @@ final class ArchivingAfterRestoreTest {
             Path tool = cluster.newFile("pgbackrest", new byte[0]);
             PostgresServer server = backedUp(cluster, "sh " + tool + " %p && ");
 
-            assertThat(started(cluster, server))
-                    .containsPattern("(?m)^archiving +works: 00000002.history is in repository \"local\"")
+            assertThat(started(0, cluster, server)).containsPattern("(?m)^archiving +works: 00000002.history is in repository \"local\"")
                     .doesNotContain("WARNING", SLOTS);
             server.stop();
 
             Files.delete(tool);
-            ScratchDirectory.delete(server.dataDirectory());
-            assertThat(started(cluster, server))
+ ScratchDirectory.delete(server.dataDirectory());
+ removeRenamed(cluster);
+            assertThat(started(7, cluster, server))
                     .containsPattern("(?m)^WARNING +the server does not archive.*archive_command fails")
                     .contains("tidemark check", SLOTS);
             assertThat(server.isRunning()).isTrue();
@@ -49,7 +52,7 @@ final class ArchivingAfterRestoreTest {
             PostgresServer server = backedUp(cluster, "test -e " + elsewhere + " || ");
             Files.createFile(elsewhere);
 
-            assertThat(started(cluster, server, "--json"))
+            assertThat(started(7, cluster, server, "--json"))
                     .contains("\"archiving\":{\"state\":\"fails\"", "is not in repository");
             server.stop();
 
@@ -63,7 +66,15 @@ final class ArchivingAfterRestoreTest {
                 cluster.backup(server);
             }
             server.stop();
-            assertThat(started(cluster, server)).containsPattern("(?m)^WARNING .*archive_mode is off");
+            assertThat(started(7, cluster, server)).containsPattern("(?m)^WARNING .*archive_mode is off");
+        }
+    }
+
+    private static void removeRenamed(Cluster cluster) throws IOException {
+        try (DirectoryStream<Path> renamed = Files.newDirectoryStream(cluster.directory(), "data.old-*")) {
+            for (Path one : renamed) {
+                ScratchDirectory.delete(one);
+            }
         }
     }
 
@@ -83,11 +94,13 @@ final class ArchivingAfterRestoreTest {
         return server;
     }
 
-    private static String started(Cluster cluster, PostgresServer server, String... more) {
+    private static String started(int exit, Cluster cluster, PostgresServer server, String... more) {
         List<String> words = new ArrayList<>(List.of(more));
         words.addAll(List.of("--in-place", "--start", "--port", Integer.toString(server.choosePort())));
         words.addAll(List.of("--set", "cluster.prod.connection=" + cluster.connection(server)));
         words.add("--pg-bin=" + cluster.postgres(cluster.major()).resolve("bin"));
-        return cluster.run("restore", words.toArray(String[]::new)).said();
+        Programs.Outcome restore = cluster.product().run("restore", words.toArray(String[]::new));
+        assertThat(restore.exit()).as(restore.said()).isEqualTo(exit);
+        return restore.said();
     }
 }

@@ -56,7 +56,7 @@ final class UsableServerTest {
             Files.delete(library);
 
             String login = "cluster.prod.connection=" + cluster.connection(origin);
-            plan = cluster.run("restore", "--in-place", "--dry-run").output();
+            plan = cluster.run("restore", "--in-place", "--dry-run", "--open-at-once").output();
             broken = start("--to", cluster.newDirectory("broken").toString(), "--set", login);
             brokenRuns = cluster.serverOn("broken").isRunning();
             cluster.destroy(cluster.serverOn("broken"));
@@ -69,7 +69,7 @@ final class UsableServerTest {
             }
             Cluster.archiveEverything(session);
             origin.stop();
-            inPlace = start("--in-place", "--set", login);
+            inPlace = start("--in-place", "--open-at-once", "--set", login);
         }
     }
 
@@ -160,11 +160,11 @@ final class UsableServerTest {
     void start_withDatabasesThatCannotBeUsed_fails_andLeavesTheServerRunning() {
         assertThat(broken.exit()).as(broken.said()).isEqualTo(7);
         assertThat(broken.errors())
-                .contains("3 databases cannot be used")
+                .contains("2 databases cannot be used")
                 .containsPattern("abroad: .*" + LOCALE)
                 .containsPattern("metrics: .*gauges.so")
                 .containsPattern("sorted: .*" + LOCALE)
-                .contains("cannot be used: abroad, metrics, sorted\n");
+                .contains("cannot be used: abroad, sorted\n");
         assertThat(brokenRuns).isTrue();
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline;
 
+import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.base.failure.Detour;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.util.function.Consumer;
@@ -33,7 +34,8 @@ final class LateFailures implements Consumer<Throwable> {
     @Override
     public void accept(Throwable late) {
         Throwable failure = Exceptions.unwrap(late);
-        if (!(failure instanceof Detour) && ExitCode.of(failure) == ExitCode.BUG) {
+        // An operation wipes its keys when it ends, and does not wait for the steps that it has cancelled.
+        if (!(failure instanceof Detour || failure instanceof SecretBytes.Wiped) && ExitCode.of(failure) == ExitCode.BUG) {
             bugs.accept(late);
         }
     }

@@ -1,7 +1,10 @@
 package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.tidemark.crypto.KeyAccess;
+import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.backup.run.EarlierLost;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.request.SourceLost;
@@ -55,6 +58,17 @@ final class LateFailuresTest {
 
         Operators.onErrorDropped(new SourceLost(lost), Context.empty());
         Operators.onErrorDropped(new EarlierLost(lost), Context.empty());
+
+        assertThat(logged).isEmpty();
+    }
+
+    @Test
+    void cancelledStep_thatMeetsTheWipedKeyOfItsOperation_isNotLogged() {
+        new LateFailures(logged::add).install();
+        SecretBytes key = SecretBytes.copyOf(new byte[32]);
+        key.close();
+
+        Operators.onErrorDropped(catchThrowable(() -> key.copy(KeyAccess.insecure())), Context.empty());
 
         assertThat(logged).isEmpty();
     }

@@ -7,5 +7,9 @@ public enum RestoreObjection {
     /** The cluster has left every repository that answers, so later commits are elsewhere. */
     REPOSITORY_LEFT,
     /** A database was being dropped at the target, and cannot be used there. */
-    INVALID_DATABASE
+    INVALID_DATABASE,
+    /** A copy would be in the cluster's own data directory, where it runs on production's port without archiving. */
+    COPY_IN_OWN_DIRECTORY,
+    /** The restore takes the origin's place, and this host has another version of a collation. Rebuild the indexes on text before clients connect. */
+    OTHER_COLLATION
 }

@@ -19,12 +19,16 @@ public record Objection(Kind kind, TidemarkException refusal) {
         BACKUP_NOT_CLAIMED,
         /** A refresh would replace a cluster that no refresh has made, which may be production. */
         NOT_A_COPY,
+        /** A copy would be in the cluster's own data directory, where people take it for production. */
+        COPY_IN_OWN_DIRECTORY,
+        /** This host sorts text in another way, and nobody checks the indexes of production before clients use them. */
+        OTHER_COLLATION,
         /** Only a person knows whether the old primary of a take-over is stopped. */
         OLD_HOST;
 
         /** Whether a plan that is only shown fails too. */
         boolean stopsADryRun() {
-            return this == REPOSITORY_LEFT || this == INVALID_DATABASE;
+            return this == REPOSITORY_LEFT || this == INVALID_DATABASE || this == COPY_IN_OWN_DIRECTORY || this == OTHER_COLLATION;
         }
     }
 }

@@ -95,6 +95,7 @@ public final class Restore implements AutoCloseable {
     /** Writes nothing. Fails for an objection that the caller does not accept; those about the old host and a replaced cluster wait for {@link #run}. */
     public Planned plan(RunMode mode) {
         Predicate<Objection.Kind> due = kind -> mode.isDryRun() ? kind.stopsADryRun() : kind != Objection.Kind.OLD_HOST;
+        RoleObjections.toCopyIn(order, sources.cluster()).ifPresent(objections::add);
         requireAccepted(objections, due);
         RestoreRequest request = refresh == null ? order.request() : refresh.of(order.request(), sources);
         UndoneStatement statement = order.before();
@@ -123,6 +124,7 @@ public final class Restore implements AutoCloseable {
         } catch (RefusedForSafety invalid) {
             objections.add(new Objection(Objection.Kind.INVALID_DATABASE, invalid));
         }
+        RoleObjections.toOtherCollation(order, plan, site.cpu()).ifPresent(objections::add);
         requireAccepted(objections, due);
         if (statement != null && point != null) {
             requireNothingLater(statement, point, plan);

@@ -39,6 +39,11 @@ final class OldClusterOptions {
             description = "With --database: restore over production even though the other databases lose their data.")
     boolean emptyOtherDatabases;
 
+    @Option(
+            names = "--config-of-backup",
+            description = "With --in-place or --delta: take the backup's configuration files and certificates, instead of keeping the cluster's.")
+    boolean configOfBackup;
+
     OldCluster said(Path workingDirectory, Destination.Onto onto, List<String> databases) {
         Set<OldCluster.Consent> consents = EnumSet.noneOf(OldCluster.Consent.class);
         if (withoutOldWal) {
@@ -46,6 +51,9 @@ final class OldClusterOptions {
         }
         if (assumeStopped) {
             consents.add(OldCluster.Consent.ASSUME_STOPPED);
+        }
+        if (configOfBackup) {
+            consents.add(OldCluster.Consent.CONFIG_OF_BACKUP);
         }
         if (withoutOldWal && walFrom != null) {
             throw new UsageError(

@@ -24,7 +24,9 @@ record RestoreAnswers(CommandContext context, RestoreCommand options) implements
         return switch (objection.kind()) {
             case REPOSITORY_NOT_ASKED -> false;
             case BACKUP_NOT_CLAIMED -> options.instant.withoutClaim;
-            case INVALID_DATABASE -> options.allowInvalidDatabase;
+            case COPY_IN_OWN_DIRECTORY -> options.asked.asCopy;
+ case OTHER_COLLATION -> options.starting.opensAtOnce;
+ case INVALID_DATABASE -> options.allowInvalidDatabase;
             case REPOSITORY_LEFT -> {
                 if (options.despiteNotice) {
                     warn(text);

@@ -7,7 +7,6 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.base.hint.OwnCommand;
-import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.archive.EarlyDaemon;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -162,7 +161,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
     @Override
     public String whatIsLeft() {
         if (replaying) {
-            return ": the restore is complete, and the server continues its recovery. Its log says when it has reached the target";
+            return ": the restore is complete, and the server continues its recovery. It stays closed to clients until you run the same command again";
         }
         return dryRun
                 ? ""
@@ -194,6 +193,9 @@ public final class RestoreCommand implements Verb, GroupedOptions {
 
     private ExitCode restore(CommandContext given) {
         RestoreOrder order = order(given);
+        if (!dryRun && finishesEarlierStart(given, order)) {
+            return ExitCode.DONE;
+        }
         try (Restore restore =
                 new Restore(given.site(), given.cluster().name(), order, new RestoreAnswers(given, this))) {
             CommandContext context = given.with(restore.site());
@@ -232,6 +234,22 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         return ExitCode.DONE;
     }
 
+    private boolean finishesEarlierStart(CommandContext context, RestoreOrder order) {
+        ServerStart.Outcome outcome = Optional.ofNullable(order.start())
+                .flatMap(start -> start.finish(order.request().destination(), StartOptions.means(context)))
+                .orElse(null);
+        if (outcome == null) {
+            return false;
+        }
+        if (json) {
+            context.console().out().json(new StartOptions.Finished(/* executed= */ true, outcome.started()));
+        } else {
+            starting.show(context, outcome.started());
+        }
+        outcome.requireNoFault();
+        return true;
+    }
+
     private RestoreOrder order(CommandContext context) {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         ClusterSettings replaced = asked.become == null
@@ -241,7 +259,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         RestoreRequest request = allowIncompleteBackup ? plain.with(plain.goal().allowingIncomplete()) : plain;
         request = request.typedAs(typed(request));
         starting.start |= instant.isAsked && request.destination().standby() == null;
-        ServerStart start = starting.of(context, request, startCommand());
+        ServerStart start = starting.of(context, request, startCommand(), new ServerStart.Wishes(typed(), starting.opensAtOnce, takeOver));
         RootExpectation expected = root == null ? null : expectation(root);
         UndoneStatement statement = asked.before(times);
         TargetOptions.remarkOn(statement, context.console());
@@ -347,7 +365,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         }
 
         replaying = start != null;
-        ServerStart.Started started = start == null ? null : StartOptions.run(start, done.plan(), context);
+        ServerStart.Outcome outcome = start == null ? null : start.run(done.plan(), StartOptions.means(context));
+        ServerStart.Started started = outcome == null ? null : outcome.started();
         String command = startCommand().of(done.plan());
         Output report = context.console().report(Weight.GOOD);
         FillingStatus filling = instant.status(done.plan());
@@ -365,35 +384,23 @@ public final class RestoreCommand implements Verb, GroupedOptions {
                             started,
                             filling));
         } else if (started != null) {
-            starting.lines(started).forEach(line -> report.println(Printable.of(line)));
-            RestoreText.showArchiving(context, started);
+            starting.show(context, started);
             if (filling != null) {
                 RestoreText.showFilling(context, filling);
             }
             if (takeOver) {
-                context.console().report(Weight.NEEDS_A_PERSON).println(adoption(context, done.plan()));
+                context.console().report(Weight.NEEDS_A_PERSON).println(RestoreText.adoption(context, done.plan()));
             }
             RestoreText.showHandOver(context, done.plan());
         } else if (isForPatroni) {
             report.println("next        Patroni starts the server");
         } else {
             RestoreText.showStart(report, done.plan(), command);
-        }
+ }
+ Optional.ofNullable(outcome).ifPresent(ServerStart.Outcome::requireNoFault);
     }
 
-    /** Returns the line with the second command of a disaster recovery. */
-    private static String adoption(CommandContext context, RestorePlan plan) {
-        return Printable.of("next        "
-                + ShownCommand.of(
-                                "setup",
-                                "--adopt",
-                                "--cluster",
-                                context.cluster().name(),
-                                "--data-directory",
-                                plan.directory())
-                        .line()
-                + "    # this server has no backups until then");
-    }
+
 
     static RootExpectation expectation(String root) {
         try {

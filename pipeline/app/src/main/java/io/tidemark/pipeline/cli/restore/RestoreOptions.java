@@ -31,9 +31,9 @@ final class RestoreOptions {
                     "The backup and the WAL",
                     "backup repository timeline system-identifier branch repository-as-of database allow-incomplete-backup"),
             new GroupedOptions.Group(
-                    "The restored server", "same-cluster with-config config-dir tablespace-map pg-bin port log"),
+                    "The restored server", "same-cluster as-copy with-config config-dir tablespace-map pg-bin port log open-at-once"),
             new GroupedOptions.Group(
-                    "Over an old cluster", "wal-from without-old-wal assume-stopped empty-other-databases"),
+                    "Over an old cluster", "wal-from without-old-wal assume-stopped empty-other-databases config-of-backup"),
             new GroupedOptions.Group("Instant recovery", "instant no-fill without-claim"),
             new GroupedOptions.Group("With --standby", "primary slot"),
             new GroupedOptions.Group("Disaster recovery", "take-over root trust-saved despite-notice"),
@@ -77,6 +77,9 @@ final class RestoreOptions {
             description =
                     "The restored cluster replaces the original one, so archiving stays on. Without this option it is a copy, with archiving off.")
     boolean sameCluster;
+
+    @Option(names = "--as-copy", description = "Make a copy, although --to names the cluster's own data directory.")
+    boolean asCopy;
 
     @Option(
             names = "--become",
@@ -128,6 +131,9 @@ final class RestoreOptions {
     RestoreRequest request(Path workingDirectory, TimeReader times, @Nullable Path configured) {
         if (target.before != null) {
             requirePromotion();
+        }
+        if (asCopy && (sameCluster || inPlace || standby.standby)) {
+            throw new UsageError("--as-copy cannot be used with --same-cluster, --in-place or --standby", "give one of them");
         }
         RestoreRequest copy = target.request(workingDirectory, times);
         if (action != null

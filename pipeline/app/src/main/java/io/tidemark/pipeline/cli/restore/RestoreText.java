@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.console.Output;
@@ -71,7 +72,7 @@ record RestoreText(boolean verbose) {
         Destination destination = plan.request().destination();
         if (destination.lineage() == Destination.Lineage.SAME_CLUSTER && destination.standby() == null) {
             report.println(
-                    "note        archive_command may be as old as the backup. When the server is promoted, prove that it archives: `tidemark check`");
+                    "note        when the server is promoted, prove that it archives: `tidemark check`");
         }
         report.println("next        start PostgreSQL, which "
                 + (plan.request().destination().standby() == null ? "recovers to the target:" : "stays a standby:"));
@@ -102,5 +103,19 @@ record RestoreText(boolean verbose) {
             report.println("then        " + ServerService.HAND_OVER);
             report.println(Printable.of("            " + command));
         });
+    }
+
+    /** Returns the line with the second command of a disaster recovery. */
+    static String adoption(CommandContext context, RestorePlan plan) {
+        return Printable.of("next        "
+                + ShownCommand.of(
+                                "setup",
+                                "--adopt",
+                                "--cluster",
+                                context.cluster().name(),
+                                "--data-directory",
+                                plan.directory())
+                        .line()
+                + "    # this server has no backups until then");
     }
 }

@@ -2,20 +2,21 @@ package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Console.Weight;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.restore.archiving.ArchiveProof;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.Recovered;
-import io.tidemark.pipeline.restore.start.RecoveryWatch;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.start.StartCommand;
+import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.sinks.ObjectStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,7 +34,7 @@ final class StartOptions {
     @Option(
             names = "--start",
             description =
-                    "Start the server, show its replay, and end with 0 only when it has reached the target and no database is found unusable.")
+                    "Start the server, show its replay, and end with 0 only when it has reached the target, no database is found unusable, and production archives.")
     boolean start;
 
     @Option(
@@ -57,12 +59,17 @@ final class StartOptions {
     @Nullable
     String log;
 
+    @Option(
+            names = "--open-at-once",
+            description = "Let clients in without a check of the indexes, even if this host has another version of their collation.")
+    boolean opensAtOnce;
+
     /** Whether the server is only brought to its target, in private, and stopped again. */
     boolean briefly;
 
     /** Returns null without {@code --start}. */
     @Nullable
-    ServerStart of(CommandContext context, RestoreRequest request, StartCommand command) {
+    ServerStart of(CommandContext context, RestoreRequest request, StartCommand command, ServerStart.Wishes wishes) {
         if (!start) {
             if (programs != null || port != null || log != null) {
                 throw new UsageError("--pg-bin, --port and --log have no meaning without --start");
@@ -85,7 +92,7 @@ final class StartOptions {
                 programs(context),
                 port,
                 log == null ? null : OptionText.path("--log", context.workingDirectory(), log),
-                briefly ? ServerStart.Stay.UNTIL_PROMOTED : ServerStart.Stay.RUNNING);
+                briefly ? ServerStart.Stay.UNTIL_PROMOTED : ServerStart.Stay.RUNNING, wishes);
     }
 
     ServerPrograms programs(CommandContext context) {
@@ -97,15 +104,27 @@ final class StartOptions {
                 chosen, cluster.dataDirectory(), System.getenv().getOrDefault("PATH", ""));
     }
 
-    /** Starts the server, and shows the progress of its recovery. */
-    static ServerStart.Started run(ServerStart start, RestorePlan plan, CommandContext context) {
-        ProgressLine progress = new ProgressLine(
-                "replay", context.console(), context.clock(), context.site().cpu());
-        ServerStart.Access access = new ServerStart.Access(
-                context.site().postgres(), Objects.toString(context.cluster().connection(), ""), System.getenv());
-        ArchiveProof proof = new ArchiveProof(() -> required(context), context.files());
-        return progress.shownDuring(() ->
-                start.run(plan, new RecoveryWatch(plan, context.clock(), context.files()), access, proof, progress));
+    static ServerStart.Means means(CommandContext context) {
+        return new ServerStart.Means(
+                new ServerStart.Access(context.site().postgres(), Objects.toString(context.cluster().connection(), ""), System.getenv()),
+                new ArchiveProof(() -> required(context), context.files()),
+                context.clock(),
+                context.files(),
+                new ServerStart.Shown() {
+                    @Override
+                    public <T> T during(String what, Function<Progress, T> steps) {
+                        ProgressLine progress = new ProgressLine(what, context.console(), context.clock(), context.site().cpu());
+                        return progress.shownDuring(() -> steps.apply(progress));
+                    }
+                });
+    }
+
+    /** What {@code --json} prints if the restore itself was an earlier run's. */
+    record Finished(boolean executed, ServerStart.Started started) {}
+
+    void show(CommandContext context, ServerStart.Started started) {
+        lines(started).forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
+        RestoreText.showArchiving(context, started);
     }
 
     private static Map<String, ObjectStore> required(CommandContext context) {
@@ -117,7 +136,7 @@ final class StartOptions {
         return stores;
     }
 
-    List<String> lines(ServerStart.Started started) {
+    private List<String> lines(ServerStart.Started started) {
         Recovered recovered = started.recovered();
         List<String> lines = new ArrayList<>(List.of(
                 "recovered   to the target, " + recovered.end() + ": " + Amounts.size(recovered.walBytes())

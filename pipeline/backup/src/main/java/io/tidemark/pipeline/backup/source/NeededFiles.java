@@ -15,30 +15,14 @@ import java.util.stream.Stream;
 
 /** Finds the files that a server needs besides those whose names all servers share, so that {@code backup.exclude} cannot name them. */
 public final class NeededFiles {
-    /** The settings that name such files. Source: PostgreSQL 18, Connection Settings. */
-    public static final List<String> SETTINGS = List.of(
-            "ssl_cert_file",
-            "ssl_key_file",
-            "ssl_ca_file",
-            "ssl_crl_file",
-            "ssl_crl_dir",
-            "ssl_dh_params_file",
-            "hosts_file");
-
-    private static final Map<String, String> DEFAULTS =
-            Map.of("ssl_cert_file", "server.crt", "ssl_key_file", "server.key");
+    
 
     private NeededFiles() {}
 
     /** Returns what each file is. Tablespaces are not among them. */
     public static Map<Path, String> of(Map<String, String> settings, FoundConfiguration configuration, TdeFiles keys) {
         Map<Path, String> needed = new HashMap<>();
-        for (String name : SETTINGS) {
-            String value = settings.getOrDefault(name, DEFAULTS.getOrDefault(name, ""));
-            if (!value.isEmpty()) {
-                needed.put(Path.of(value), "its " + name);
-            }
-        }
+        ServerConfiguration.certificates(settings).forEach((path, name) -> needed.put(path, "its " + name));
         StoredConfiguration stored = configuration.stored();
         if (stored != null) {
             Stream.concat(stored.files().stream().map(StoredConfiguration.Member::path), stored.directories().stream())

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.SystemIdentification;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
@@ -59,7 +60,7 @@ public record OnlineServer(
                     + "'data_directory','config_file','hba_file','ident_file','archive_mode','archive_command',"
                     + "'archive_library','full_page_writes','wal_level','shared_preload_libraries',"
                     + "'pg_tde.wal_encrypt','port','summarize_wal','wal_log_hints','"
-                    + String.join("','", NeededFiles.SETTINGS) + "'";
+                    + String.join("','", ServerConfiguration.CERTIFICATES) + "'";
 
     /** No file has them if they are on the command line, as in many containers. */
     private static final List<String> ENCRYPTING =

@@ -26,6 +26,10 @@ public final class ServerConfiguration {
     /** A setting in {@code postmaster.opts}, which has each argument in double quotes. */
     private static final Pattern OPTION = Pattern.compile("\"(?:--|-c)?([a-z][a-z_.-]*)=([^\"]*)\"");
 
+    /** The settings that name certificates and similar files. Source: PostgreSQL 18, Connection Settings. */
+    public static final List<String> CERTIFICATES = List.of(
+            "ssl_cert_file", "ssl_key_file", "ssl_ca_file", "ssl_crl_file", "ssl_crl_dir", "ssl_dh_params_file", "hosts_file");
+
     private static final int MOST_BYTES = 1 << 20;
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
@@ -91,6 +95,19 @@ public final class ServerConfiguration {
                 .results()
                 .forEach(option -> given.put(option.group(1).replace('-', '_'), option.group(2)));
         return given;
+    }
+
+    /** Returns the paths that these settings give to the {@link #CERTIFICATES}, with the name of the setting. They may be relative to the data directory. */
+    public static Map<Path, String> certificates(Map<String, String> settings) {
+        Map<String, String> defaults = Map.of("ssl_cert_file", "server.crt", "ssl_key_file", "server.key");
+        Map<Path, String> files = new HashMap<>();
+        for (String name : CERTIFICATES) {
+            String value = settings.getOrDefault(name, defaults.getOrDefault(name, ""));
+            if (!value.isEmpty()) {
+                files.put(Path.of(value), name);
+            }
+        }
+        return files;
     }
 
     public List<Entry> entries() {

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.rescue.scratch.EnforcedEncryption;
 import io.tidemark.pipeline.rescue.scratch.ExportFile;
 import io.tidemark.pipeline.rescue.scratch.PgDump;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.opening.Disconnection;
 import io.tidemark.pipeline.restore.tde.DatabaseKeys;
 import io.tidemark.pipeline.search.names.WantedName;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,6 +165,9 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
         Notes notes = new Notes(session, said);
         notes.addTablesWithoutRows(OF_USERS);
         notes.add("subscriptions come back disabled: ", SUBSCRIPTIONS);
+        if (newName != null) {
+            disconnect(session, said);
+        }
         KeyStatements key = keyStatements(definition, keys, said);
         // The database's own settings come back only after the load.
         String enforced = definition.texts(ENFORCED_BY_DATABASE).isEmpty() ? EnforcedEncryption.IS_ON : "true";
@@ -203,6 +208,16 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
         dump.server().requireFilesOf(session, definition.texts(TABLES));
         return new Dumped(
                 dump.database(), write(dump, List.of(), PgDump.Witness.NONE, output), roles, said, load, null);
+    }
+
+    /** Under another name the database is a copy beside its origin. To drop it, one drops its subscriptions, and with them the origin's slots. */
+    private static void disconnect(PostgresConnection session, List<String> notes) {
+        List<Disconnection> all = Disconnection.forDump(session);
+        if (!all.isEmpty()) {
+            Disconnection.carryOut(session, all);
+            notes.add(ServerEncoding.shown("foreign servers lead nowhere in the new database, and subscriptions have no slot. If it is to replace its origin, run there: "
+                    + all.stream().map(one -> one.mend() + ";").collect(Collectors.joining(" "))));
+        }
     }
 
     private KeyStatements keyStatements(

@@ -8,8 +8,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreException;
@@ -25,7 +24,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Finds out whether restored production archives. Its {@code archive_command} is as old as the backup, and may call a program that is gone.
+ * Finds out whether restored production archives. Its {@code archive_command} may be as old as the backup, and call a program that is gone.
  * The proof needs no login and writes no WAL: a promoted server archives the history file of its new timeline before all other files.
  * Source: PostgreSQL 17, {@code writeTimeLineHistory} (timeline.c), {@code ready_file_comparator} (pgarch.c). Blocks.
  *
@@ -54,20 +53,17 @@ public record ArchiveProof(Supplier<Map<String, ObjectStore>> repositories, Sche
      * @param number that of the new timeline; null if the server has paused at its target
      * @param failures counts how often {@code archive_command} has failed since the start; 0 if the server does not tell
      */
-    public Archiving of(RestorePlan plan, @Nullable Long number, LongSupplier failures) {
+    public Archiving of(Path data, @Nullable Long number, LongSupplier failures) {
         if (number == null) {
             return unknown("it is paused, and archives only when it is promoted. Then run `tidemark check`");
         }
         TimelineId timeline = TimelineId.of(number);
         String file = timeline + ".history";
-        Path ready = plan.directory().resolve("pg_wal/archive_status/" + file + ".ready");
+        Path ready = data.resolve("pg_wal/archive_status/" + file + ".ready");
         Path done = ready.resolveSibling(file + ".done");
         // The archiver renames the first file to the second, so this order cannot miss both.
         if (Files.notExists(ready) && Files.notExists(done)) {
-            return fails(
-                    plan.settings().contains(new ServerSetting("archive_mode", "off"))
-                            ? "archive_mode is off, as the plan says"
-                            : "archive_mode is off. " + CHECK);
+            return fails("archive_mode is off. " + CHECK);
         }
         Optional<Archiving> fault = within(
                 PATIENCE,
@@ -85,7 +81,7 @@ public record ArchiveProof(Supplier<Map<String, ObjectStore>> repositories, Sche
                         + " s. Read its log, and run `tidemark check`")));
         return fault.orElseGet(() -> within(
                 PATIENCE,
-                () -> lookedUp(ObjectNames.history(plan.draft().system().system(), timeline), file),
+                () -> lookedUp(ObjectNames.history(DataDirectorySystem.read(data).orElseThrow(), timeline), file),
                 () -> unknown("a repository does not answer. Run `tidemark check`")));
     }
 

@@ -1,9 +1,12 @@
 package io.tidemark.pipeline.restore.config;
 
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
+import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.request.OldCluster;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     data directory count
  * @param settingsFile the restored server's {@code postgresql.conf}; null if the restore does not write one
  * @param debian null unless the files make the server one of Debian's clusters
+ * @param present what is kept of the cluster that is replaced
  */
 public record ConfigurationPlan(
         Path base,
@@ -32,7 +36,8 @@ public record ConfigurationPlan(
         @Nullable String settings,
         @Nullable Path settingsFile,
         List<String> notes,
-        @Nullable Debian debian) {
+        @Nullable Debian debian,
+        PresentConfiguration present) {
     /**
      * A server that {@code pg_ctlcluster} will start.
      *
@@ -42,7 +47,22 @@ public record ConfigurationPlan(
 
     /** Returns a plan that writes nothing. */
     public static ConfigurationPlan none(Path root) {
-        return new ConfigurationPlan(root, new TreeMap<>(), new TreeSet<>(), null, null, List.of(), null);
+        return new ConfigurationPlan(root, new TreeMap<>(), new TreeSet<>(), null, null, List.of(), null, PresentConfiguration.NONE);
+    }
+
+    /** Returns the same plan for a server that keeps these files. What the plan says about the backup's {@code postgresql.conf} may no longer hold then. */
+    public ConfigurationPlan keeping(PresentConfiguration kept) {
+        if (kept.names().isEmpty()) {
+            return this;
+        }
+        List<String> all = new ArrayList<>(kept.settings() == null ? notes : List.of());
+        all.add("the cluster keeps today's configuration files; " + OldCluster.Consent.CONFIG_OF_BACKUP + " takes those of the backup");
+        return new ConfigurationPlan(base, files, directories, kept.settings() == null ? settings : kept.settings(), settingsFile, all, debian, kept);
+    }
+
+    /** Whether the restored directory gets a {@code postgresql.auto.conf} from the backup or from the old cluster. */
+    public boolean hasAutoConf(ManifestSurvey survey) {
+        return survey.hasAutoConf() || present.autoConf() != null;
     }
 
     /** Returns the settings that {@code postgresql.auto.conf} needs for these files to count. */

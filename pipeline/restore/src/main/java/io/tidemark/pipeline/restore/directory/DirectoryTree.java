@@ -12,6 +12,10 @@ import java.util.stream.Stream;
 public final class DirectoryTree {
     private DirectoryTree() {}
 
+    public static void remove(Path entry) throws IOException {
+        remove(entry, entry);
+    }
+
     /** @param last the entry that goes last, so that a run that was interrupted can be recognized */
     static void remove(Path entry, Path last) throws IOException {
         if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {

@@ -28,6 +28,11 @@ public final class SmallConfiguration {
 
     private SmallConfiguration() {}
 
+    /** Whether a text is one of these files, which do not fit production. */
+    public static boolean isOurs(String text) {
+        return text.startsWith(HEADING);
+    }
+
     /**
      * Returns the files by their names. On Debian, another user than {@code postgres} could not start the server with the usual files, because the
      * directory for sockets is closed to that user, and could not log in either. The owner of a data directory can do all of this by hand.

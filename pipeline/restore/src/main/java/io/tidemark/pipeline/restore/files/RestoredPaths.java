@@ -34,6 +34,9 @@ public final class RestoredPaths {
     public static final FilePath REPLAYED_TABLESPACES = FilePath.of(RestoredTablespaces.FILE);
     public static final FilePath KEY_FILES = FilePath.of(TdeFiles.DIRECTORY);
 
+    /** The record of a start that has not opened its server yet. */
+    public static final String START = "tidemark.start";
+
     private static final FilePath FILLING = FilePath.of(FillingDirectory.NAME);
     /** pg_tde gives this ending to the new key file while it rotates a key. */
     private static final String HALF = ".r";
@@ -56,7 +59,8 @@ public final class RestoredPaths {
             RestoredTablespaces.FILE,
             RestoredTimeline.FILE,
             ProvidedWal.FILE,
-            StoredConfiguration.NAME);
+            StoredConfiguration.NAME,
+ START);
 
     private RestoredPaths() {}
 

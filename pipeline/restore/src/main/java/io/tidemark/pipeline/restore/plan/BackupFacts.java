@@ -16,6 +16,7 @@ import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.search.names.BackupNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -46,7 +48,7 @@ public final class BackupFacts {
     public BackupFacts(RestorePlan plan, Scheduler cpu) {
         this.plan = plan;
         this.cpu = cpu;
-        this.small = new SmallFiles(plan.draft(), plan.survey(), cpu);
+        this.small = new SmallFiles(plan, cpu);
     }
 
     /** Returns the configuration that the restored server reads; later texts override earlier ones. Empty if it is not known. */
@@ -58,7 +60,7 @@ public final class BackupFacts {
         return read(() -> {
             List<String> all = new ArrayList<>(await(small.configuration()));
             // postgresql.auto.conf is the last of the backup's files, and wins.
-            main.ifPresent(text -> all.add(plan.survey().hasAutoConf() ? all.size() - 1 : all.size(), text));
+            main.ifPresent(text -> all.add(plan.config().hasAutoConf(plan.survey()) ? all.size() - 1 : all.size(), text));
             plan.settings().stream().map(ServerSetting::line).forEach(all::add);
             return all;
         });
@@ -87,6 +89,27 @@ public final class BackupFacts {
             }
         }
         return found;
+    }
+
+    /**
+     * Returns a text for each database whose default collation has another version on this host.
+     *
+     * @param programs the directory of PostgreSQL's programs; null if it is not known
+     */
+    public List<String> otherCollations(@Nullable Path programs) {
+        Map<StoredDatabase.Collation, Optional<String>> ofHost = new HashMap<>();
+        List<String> changed = new ArrayList<>();
+        for (StoredDatabase database : read(small::storedDatabases).orElse(List.of())) {
+            StoredDatabase.Collation had = database.collation();
+            if (had != null && !plan.databases().leftOut().containsKey(database.oid())) {
+                ofHost.computeIfAbsent(had, one -> HostCollations.versionOf(one, programs, plan.draft().backup().cluster().blockSize()))
+                        .filter(version -> !version.equals(had.version()))
+                        .flatMap(version -> nameAtTarget(database)
+                                .map(name -> "database " + name + " (version " + had.version() + ", here " + version + ")"))
+                        .ifPresent(changed::add);
+            }
+        }
+        return changed;
     }
 
     private Optional<String> nameAtTarget(StoredDatabase database) {

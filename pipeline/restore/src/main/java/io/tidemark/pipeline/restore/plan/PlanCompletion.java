@@ -207,7 +207,7 @@ final class PlanCompletion {
 
         check.requireNotProduction(root, contents.databases().leftOut().values());
         ReplacedCluster old = ReplacedCluster.of(
-                check, start, places, survey, wal, contents.tde().rings(), contents.tablespaces());
+                check, start, places, survey, wal, contents.tde().rings(), contents.tablespaces()).keeping(contents.config().present().names());
         InstantPlan instant = InstantPlan.of(request.destination(), draft, contents.databases());
         requireSpace(
                 root,
@@ -228,15 +228,7 @@ final class PlanCompletion {
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config(), restoreCommand));
         notes.addAll(SERVER.of(old.notes(request.destination(), start, root, restoreCommand)));
         server.complete(restoreCommand, repositories, root, wal, notes, instant);
-        List<Note> all = new ArrayList<>(server.notes());
-        List<String> ofBackup = contents.configuration();
-        if (request.destination().onto() == Destination.Onto.RENAMED_CLUSTER
-                && request.destination().becomes() == null
-                && ofBackup != null) {
-            LaterSettings.note(root, ofBackup, server.settings())
-                    .map(SERVER::of)
-                    .ifPresent(all::add);
-        }
+        
         return new RestorePlan(
                 request,
                 draft,
@@ -244,8 +236,7 @@ final class PlanCompletion {
                 places,
                 start,
                 repositories,
-                server.settings(),
-                all,
+                server.settings(), server.notes(),
                 contents.tde().keys(),
                 contents.databases(),
                 Holes.NONE,

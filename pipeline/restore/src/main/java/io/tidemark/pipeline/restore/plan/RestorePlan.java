@@ -138,7 +138,7 @@ public record RestorePlan(
                 .map(ServerSetting::value)
                 .findFirst()
                 .or(() -> AutoConf.line(
-                                EncryptionSettings.CIPHER, await(new SmallFiles(draft, survey, cpu).configuration()))
+                                EncryptionSettings.CIPHER, await(new SmallFiles(this, cpu).configuration()))
                         .map(AutoConf::value))
                 .orElse("");
         return value.equalsIgnoreCase(InternalKey.Cipher.AES_256.toString())
@@ -188,10 +188,9 @@ public record RestorePlan(
 
     /** Returns whether the restored directory has a {@code postgresql.conf}. Every copy gets one. */
     public boolean hasConfiguration() {
-        return config.settingsFile() != null
-                || request.destination().lineage() == Destination.Lineage.COPY
+        return !config.present().hasMoved() && (config.settingsFile() != null || request.destination().lineage() == Destination.Lineage.COPY
                 || survey.configurationNames().contains(RestoredPaths.CONF)
-                || old.files().has(RestoredPaths.CONF);
+                || old.files().has(RestoredPaths.CONF));
     }
 
     public long files() {

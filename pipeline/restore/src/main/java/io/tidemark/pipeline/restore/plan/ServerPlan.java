@@ -87,9 +87,9 @@ final class ServerPlan {
             return configuration == null ? List.of() : configuration;
         }
 
-        /** Returns the backup's {@code postgresql.auto.conf}; empty if it has none, or that cannot be read now. */
+        /** Returns the {@code postgresql.auto.conf} that the restore adds to; empty if there is none, or that cannot be read now. */
         String autoConf() {
-            return configuration != null && survey.hasAutoConf() ? configuration.get(configuration.size() - 1) : "";
+            return configuration != null && config.hasAutoConf(survey) ? configuration.get(configuration.size() - 1) : "";
         }
     }
 
@@ -195,8 +195,12 @@ final class ServerPlan {
     private InheritedSettings.Sources sources(Path root, List<String> ofDebian) throws IOException {
         List<String> files = contents.knownConfiguration();
         List<String> ofBackup =
-                files.subList(0, Math.max(0, files.size() - (contents.survey().hasAutoConf() ? 1 : 0)));
+                files.subList(0, Math.max(0, files.size() - (contents.config().hasAutoConf(contents.survey()) ? 1 : 0)));
         List<String> ofHost = new ArrayList<>(ofDebian);
+        if (contents.config().present().settings() != null) {
+            ofHost.addAll(ofBackup);
+            ofBackup = List.of();
+        }
         // The restore keeps a link to a file of this host, or makes it again.
         Path link = RestoredPaths.CONF.under(root);
         Path linked = Files.isSymbolicLink(link)

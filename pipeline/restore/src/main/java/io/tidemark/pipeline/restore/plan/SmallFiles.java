@@ -14,6 +14,7 @@ import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
+import io.tidemark.pipeline.restore.config.PresentConfiguration;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.ReplayedDatabases;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -41,6 +43,7 @@ final class SmallFiles {
     private volatile @Nullable DatabaseNames names;
     private volatile @Nullable String settings;
     private volatile String ofOrigin = "";
+    private volatile PresentConfiguration present = PresentConfiguration.NONE;
 
     SmallFiles(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         this.draft = draft;
@@ -54,10 +57,24 @@ final class SmallFiles {
         this.text = new StoredText(chunks, draft.backup().cluster().blockSize());
     }
 
-    /**
-     * Emits the text of each configuration file in the data directory. Settings in later files override those in earlier ones.
-     */
+    /** Reads for a finished plan. */
+    SmallFiles(RestorePlan plan, Scheduler cpu) {
+        this(plan.draft(), plan.survey(), cpu);
+        this.present = plan.config().present();
+    }
+
+    /** Emits the text of each configuration file in the restored data directory. Settings in later files override those in earlier ones. */
     Mono<List<String>> configuration() {
+        return ofBackup().map(stored -> {
+            int last = stored.size() - (survey.hasAutoConf() ? 1 : 0);
+            return Stream.concat(
+                            present.settings() == null ? stored.subList(0, last).stream() : Stream.of(present.settings()),
+                            present.autoConf() == null ? stored.stream().skip(last) : Stream.of(present.autoConf()))
+                    .toList();
+        });
+    }
+
+    private Mono<List<String>> ofBackup() {
         return Flux.fromIterable(survey.configuration())
                 .transform(inTurn(file -> file.path().equals(RestoredPaths.CONF) && settings != null
                         ? Mono.<String>empty()
@@ -82,25 +99,26 @@ final class SmallFiles {
                                         .map(StoredConfiguration::parse)
                                         .singleOptional(),
                                 reading.apply(RestoredPaths.CONF).singleOptional(),
-                                destination.config().isWanted()
-                                        ? reading.apply(RestoredPaths.AUTO_CONF).defaultIfEmpty("")
+                                destination.config().isWanted() || destination.onto() != Destination.Onto.NOTHING ? reading.apply(RestoredPaths.AUTO_CONF).defaultIfEmpty("")
                                         : Mono.just(""))
                         // The restore then reads all files from another repository, or fails itself.
                         .onErrorComplete(why -> !destination.config().isWanted() && Unreadable.isFromRepository(why)))
                 .orElse(null);
         if (read == null) {
-            return ConfigurationPlan.none(root);
+            present = PresentConfiguration.of(destination, root, draft.backup(), List.of(""));
+            return ConfigurationPlan.none(root).keeping(present);
         }
         ConfigurationPlan plan = new ConfigurationPlanner(destination, root, survey)
                 .plan(read.getT1().orElse(null), read.getT2().orElse(null), read.getT3());
         settings = plan.settings();
         ofOrigin = read.getT1().map(ConfigurationPlanner::ofOrigin).orElse("");
-        return plan;
+        present = PresentConfiguration.of(destination, root, draft.backup(), List.of(read.getT2().orElse(""), ofOrigin, read.getT3()));
+        return plan.keeping(present);
     }
 
     /** Returns the texts that the origin has read, in the same order. They may lie outside of its data directory. Call it after {@link #planConfiguration}. Blocks. */
     List<String> configurationOfOrigin() {
-        List<String> texts = new ArrayList<>(await(configuration()));
+        List<String> texts = new ArrayList<>(await(ofBackup()));
         texts.add(survey.hasAutoConf() ? texts.size() - 1 : texts.size(), ofOrigin);
         texts.add(String.join("\n", draft.backup().encrypting()));
         return texts;

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.host.MountedDirectories;
 import io.tidemark.pipeline.keys.tde.TdeDirectory;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
@@ -58,7 +59,10 @@ public final class OldDirectory {
     private static final Pattern PASSING = Pattern.compile(
             "xlogtemp\\..*|RECOVERYXLOG|RECOVERYHISTORY|archive_status/.*|summaries/.*|tidemark\\.restore|tidemark-batch(/.*)?");
 
+    private static final Pattern LOG = Pattern.compile("log|pg_log|logfile|.*\\.log");
+
     private final Path root;
+    private final Path logDirectory;
     private final ManifestSurvey backup;
     private final ExcludedFiles excluded;
     private final Set<Path> mountPoints;
@@ -67,6 +71,7 @@ public final class OldDirectory {
 
     private OldDirectory(Path root, ManifestSurvey backup, OldCluster old) throws IOException {
         this.root = root;
+        this.logDirectory = root.resolve(ServerConfiguration.ofLastStart(root).getOrDefault("log_directory", "log")).normalize();
         this.backup = backup;
         this.excluded = new ExcludedFiles(old.excluded(), backup);
         this.mountPoints = mountPointsIn(root);
@@ -247,7 +252,7 @@ public final class OldDirectory {
         if (Files.isSymbolicLink(entry)) {
             link(entry, path, places);
         } else if (isStranger(path)
-                || (!isData(path) && !isWrittenByRestore(path) && excluded.has(entry, path))
+                || (!isData(path) && !isWrittenByRestore(path) && (excluded.has(entry, path) || isLog(entry, path)))
                 || (mountPoints.contains(entry) && !(inBackup && isData(path)))) {
             keep(entry, path, places);
         } else {
@@ -260,6 +265,12 @@ public final class OldDirectory {
                 }
             }
         }
+    }
+
+    /** No backup has the last lines of a server's log, which may say why a restore is needed. */
+    private boolean isLog(Path entry, FilePath path) {
+        return (entry.equals(logDirectory) || path.isAtTop() && LOG.matcher(path.name()).matches())
+                && (!Files.isDirectory(entry) || RenamedCluster.firstEntry(entry).isPresent());
     }
 
     private void link(Path entry, FilePath path, Places places) throws IOException {

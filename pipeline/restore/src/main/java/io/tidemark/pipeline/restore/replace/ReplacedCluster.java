@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -67,6 +68,15 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                 LaterTablespaces.of(destination, start, places, backup, all));
         replaced.requireNoOtherServer(destination, places);
         return replaced;
+    }
+
+    /** Returns the same with further entries that are not taken from the backup. */
+    public ReplacedCluster keeping(Set<FilePath> names) {
+        Set<FilePath> staying = new TreeSet<>(files.staying());
+        staying.addAll(names);
+        Map<FilePath, Path> links = new TreeMap<>(files.links());
+        links.keySet().removeIf(link -> names.stream().anyMatch(name -> link.equals(name) || link.isBelow(name)));
+        return new ReplacedCluster(wal, new KeptFiles(staying, links, files.wal()), survivors, later);
     }
 
     /** The links of a copied data directory lead to the disks of the original, whose server may run. */

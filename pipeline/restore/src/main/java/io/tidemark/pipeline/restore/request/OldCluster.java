@@ -22,7 +22,9 @@ public record OldCluster(@Nullable Path walFrom, Set<Consent> consents, List<Str
         /** No server runs, although there is a {@code postmaster.pid}. */
         ASSUME_STOPPED,
         /** Production may come back with the data of some databases only. */
-        EMPTY_OTHER_DATABASES;
+        EMPTY_OTHER_DATABASES,
+        /** The configuration files of the backup replace those of the cluster. */
+        CONFIG_OF_BACKUP;
 
         /** Returns the option of {@code restore}. */
         @Override

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.ReplayedTablespaces;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.server.AuthenticationFiles;
 import io.tidemark.pipeline.restore.server.AutoConf;
@@ -68,7 +69,7 @@ final class OwnFiles {
     /** Returns how many of these files lie directly in the data directory and are not in the backup. */
     static int entriesAtTop(RestorePlan plan) {
         int own = 2;
-        own += plan.survey().hasAutoConf() ? 0 : 1;
+        own += plan.config().hasAutoConf(plan.survey()) ? 0 : 1;
         own += plan.survey().header().backupLabel() == null ? 0 : 1;
         own += plan.survey().header().tablespaceMap() == null ? 0 : 1;
         own += plan.draft().branch().chosen().isNone() ? 0 : 1;
@@ -100,6 +101,9 @@ final class OwnFiles {
      */
     List<Note> write() throws IOException {
         plan.config().write(plan.places().root());
+        if (plan.request().destination().onto() == Destination.Onto.RENAMED_CLUSTER) {
+            plan.config().present().copyInto(plan.places().root());
+        }
         String heading = "by tidemark restore of backup " + plan.backup() + ", " + UtcTime.format(clock.instant());
         List<Note> remarks = plan.request().destination().config().isOperators()
                 ? clearForOperator(heading)
@@ -136,10 +140,11 @@ final class OwnFiles {
     }
 
     private List<Note> writeSettings(String heading) throws IOException {
+        String kept = plan.config().present().autoConf();
         AutoConf.Rewritten conf = AutoConf.rewrite(
-                read(RestoredPaths.AUTO_CONF.under(plan.places().root())),
+                kept == null ? read(RestoredPaths.AUTO_CONF.under(plan.places().root())) : kept.getBytes(StandardCharsets.ISO_8859_1),
                 plan.settings(),
-                InheritedSettings.unwantedIn(plan.request().destination()),
+                kept == null ? InheritedSettings.unwantedIn(plan.request().destination()) : Set.of(),
                 heading);
         List<Note> remarks = new ArrayList<>();
         conf.removed().forEach(line -> remarks.add(RemovedSettings.note(line, plan.settings(), plan.notes())));

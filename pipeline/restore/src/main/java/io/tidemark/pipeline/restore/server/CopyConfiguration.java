@@ -21,11 +21,19 @@ import org.jspecify.annotations.Nullable;
 public record CopyConfiguration(List<ServerSetting> settings, List<String> notes) {
     static final String LIBRARIES = "shared_preload_libraries";
 
+    /** The settings that a copy may get from this class. */
+    static final List<String> NAMES = List.of(LIBRARIES, "log_directory", "external_pid_file");
+
     /**
-     * Libraries that begin to work as soon as a server is promoted, and that no setting stops in all their versions. Two of
-     * them run jobs, three replicate between servers and take over the origin's slots. A server also starts without them.
+     * The libraries that a copy loads: those for encryption, storage, masking, auditing and logins. Any other one may run the origin's jobs, take part
+     * in its replication, or report to its monitoring.
      */
-    private static final Set<String> ACTING = Set.of("pg_cron", "pg_partman_bgw", "pglogical", "spock", "bdr");
+    private static final Set<String> HARMLESS = Set.of(
+            "pg_tde", "percona_pg_tde", "pgcrypto", "pgsodium", "supabase_vault",
+            "timescaledb", "citus_columnar", "columnar", "orioledb", "pg_pathman", "pg_search", "pgroonga_wal_resource_manager", "vchord", "vectors",
+            "anon",
+            "pgaudit", "set_user",
+            "auth_delay", "credcheck", "login_hook", "passwordcheck", "pg_oidc_validator", "sepgsql", "supautils");
 
     public CopyConfiguration {
         settings = List.copyOf(settings);
@@ -51,11 +59,11 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
         if (libraries != null && !unwanted(libraries).isEmpty()) {
             settings.add(new ServerSetting(LIBRARIES, without(libraries)));
             notes.add("the copy does not load " + String.join(", ", unwanted(libraries))
-                    + ", which would run the origin's jobs or take part in its replication: " + LIBRARIES
+                    + ", which might run the origin's jobs or take part in its replication. If it needs one, add that to " + LIBRARIES
                     + " in postgresql.auto.conf");
         } else if (libraries == null && loaded != null && !unwanted(loaded).isEmpty()) {
             notes.add("the origin loads " + String.join(", ", unwanted(loaded))
-                    + ", which would run its jobs in the copy or take part in its replication, and the configuration in the backup"
+                    + ", which might run its jobs in the copy or take part in its replication, and the configuration in the backup"
                     + " does not say so: remove it from the copy's " + LIBRARIES + " before the copy is promoted");
         }
         if (isAbsolute("log_directory", files)) {
@@ -107,7 +115,7 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
 
     /** Returns whether a copy must not load this library. */
     public static boolean isActing(String library) {
-        return ACTING.contains(PreloadedLibraries.plainName(library));
+        return !HARMLESS.contains(PreloadedLibraries.plainName(library));
     }
 
     private static List<String> unwanted(String libraries) {

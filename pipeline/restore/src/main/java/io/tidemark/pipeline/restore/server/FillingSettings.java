@@ -1,16 +1,8 @@
 package io.tidemark.pipeline.restore.server;
 
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.pipeline.repository.stage.DurableFile;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -70,19 +62,10 @@ public final class FillingSettings {
      * server is not told, because a reload would also apply changes that the user is still making. Blocks.
      */
     public static void takeOut(Path dataDirectory) throws IOException {
-        Path named = RestoredPaths.AUTO_CONF.under(dataDirectory);
-        if (!Files.exists(named)) {
-            return;
-        }
-        Path file = named.toRealPath();
-        String text = read(file);
-        while (AutoConf.line(OWN, List.of(text)).isPresent()) {
-            replace(file, text, without(text));
-            text = read(file);
-        }
+        AutoConfFile.change(dataDirectory, FillingSettings::without);
     }
 
-    private static String without(String text) {
+    static String without(String text) {
         List<String> own = List.of(AutoConf.line(OWN, List.of(text))
                 .map(AutoConf::value)
                 .orElse("")
@@ -96,24 +79,7 @@ public final class FillingSettings {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** {@code ALTER SYSTEM} takes no lock that another program could respect. So the file is replaced only if it is still the same. */
-    private static void replace(Path file, String before, String after) throws IOException {
-        // Backups leave out files with this prefix.
-        Path temporary = Files.createTempFile(requireNonNull(file.getParent()), "pgsql_tmp.tidemark", "");
-        try {
-            Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(file));
-            Files.writeString(
-                    temporary, after, StandardCharsets.ISO_8859_1, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            if (read(file).equals(before)) {
-                Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-                DurableFile.syncDirectoryOf(file);
-            }
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-    }
 
-    private static String read(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
-    }
+
+
 }

@@ -265,8 +265,7 @@ public final class DatabaseTrial {
             } catch (TidemarkException failure) {
                 String why = String.valueOf(failure.getMessage());
                 refusals.add(why);
-                if (failure instanceof PostgresFailed error
-                        && OF_THE_DATABASE.matcher(error.sqlState().orElse("")).matches()) {
+                if (keepsEverybodyOut(failure)) {
                     addUnusable(database, why);
                     break;
                 }
@@ -276,6 +275,10 @@ public final class DatabaseTrial {
             }
         }
         return refusals.stream().findFirst();
+    }
+
+    static boolean keepsEverybodyOut(TidemarkException failure) {
+        return failure instanceof PostgresFailed error && OF_THE_DATABASE.matcher(error.sqlState().orElse("")).matches();
     }
 
     private static List<Row> rows(PostgresConnection session, String sql) {

@@ -44,12 +44,17 @@ public final class RecoveryWatch {
     private static final Pattern HARMLESS =
             Pattern.compile("\\(TM-[A-Z]+-[0-9]+\\)|tidemark: warning|the database system is");
 
-    private final RestorePlan plan;
+    private final Course course;
     private final Clock clock;
     private final Scheduler timer;
 
+    /** May read the last WAL of the plan from the repository. */
     public RecoveryWatch(RestorePlan plan, Clock clock, Scheduler timer) {
-        this.plan = plan;
+        this(Course.of(plan), clock, timer);
+    }
+
+    RecoveryWatch(Course course, Clock clock, Scheduler timer) {
+        this.course = course;
         this.clock = clock;
         this.timer = timer;
     }
@@ -69,11 +74,11 @@ public final class RecoveryWatch {
      * @throws IntegrityFailed if recovery has ended anywhere else. The server is stopped then, so that nobody works with these data
      */
     public Recovered follow(Supplier<ServerProcess> starting, Look look, Progress progress) {
-        ExpectedEnd expected = ExpectedEnd.of(plan);
+        ExpectedEnd expected = course.end();
         Instant begun = clock.instant();
         ServerProcess server = starting.get();
-        Lsn redo = plan.draft().backup().redo();
-        long all = plan.walBytes();
+        Lsn redo = course.redo();
+        long all = course.walBytes();
         long shown = 0;
         progress.expect(all);
         for (long round = 0; ; round++) {
@@ -103,13 +108,13 @@ public final class RecoveryWatch {
         return new Recovered(
                 end,
                 timeline,
-                Math.max(0, end.distanceFrom(plan.draft().backup().redo())),
+                Math.max(0, end.distanceFrom(course.redo())),
                 Duration.between(begun, clock.instant()).toMillis());
     }
 
     /** The backup's own control file says "in production" too, but PostgreSQL removes the signal file only when recovery ends. */
     private Optional<Long> newTimeline() {
-        if (Files.exists(plan.directory().resolve("recovery.signal"))) {
+        if (Files.exists(course.directory().resolve("recovery.signal"))) {
             return Optional.empty();
         }
         return control()
@@ -119,7 +124,7 @@ public final class RecoveryWatch {
 
     private Optional<PgControl> control() {
         try {
-            return Optional.of(PgControl.read(plan.directory()));
+            return Optional.of(PgControl.read(course.directory()));
         } catch (IOException | IntegrityFailed beingWritten) {
             return Optional.empty();
         }
@@ -127,13 +132,13 @@ public final class RecoveryWatch {
 
     private Lsn position(ServerProcess server) {
         return server.replaying()
-                .map(segment -> segment.start(plan.draft().segmentSize()))
+                .map(segment -> segment.start(course.end().size()))
                 .or(() -> control().map(PgControl::minRecoveryPoint))
                 .orElse(Lsn.INVALID);
     }
 
     private Lsn promotion(ServerProcess server, ExpectedEnd expected, long timeline) {
-        MatchResult last = timeline > plan.draft().path().timeline().number()
+        MatchResult last = timeline > course.end().path().timeline().number()
                 ? lastLine(TimelineId.of(timeline)).orElse(null)
                 : null;
         if (last == null) {
@@ -149,7 +154,7 @@ public final class RecoveryWatch {
     private Optional<MatchResult> lastLine(TimelineId timeline) {
         try {
             String history = Files.readString(
-                    plan.directory().resolve("pg_wal/" + timeline + ".history"), StandardCharsets.ISO_8859_1);
+                    course.directory().resolve("pg_wal/" + timeline + ".history"), StandardCharsets.ISO_8859_1);
             return HISTORY_LINE.matcher(history).results().reduce((earlier, later) -> later);
         } catch (IOException none) {
             return Optional.empty();
@@ -181,6 +186,16 @@ public final class RecoveryWatch {
     private void stop(ServerProcess server) {
         server.stop();
         while (server.isRunning()) {
+            awaitDone(Mono.delay(PAUSE, timer));
+        }
+    }
+
+    /** Returns when a server that was promoted before accepts connections. */
+    void awaitReady(ServerProcess server) {
+        while (!server.isReady()) {
+            if (!server.isRunning()) {
+                throw failed(server, "PostgreSQL has reached the target, but does not start again");
+            }
             awaitDone(Mono.delay(PAUSE, timer));
         }
     }

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** A PostgreSQL server that this process has started. It goes on running when this process ends. Blocks. */
@@ -33,12 +34,14 @@ public final class ServerProcess {
     private static final int SHOWN_LINES = 12;
     private static final Pattern REPLAYING = Pattern.compile("startup +(?:recovering|waiting for) ([0-9A-F]{24})");
 
-    private final Process starter;
+    /** Null if another process has started the server. */
+    private final @Nullable Process starter;
+
     private final Path data;
     private final Path log;
     private final long logBegin;
 
-    private ServerProcess(Process starter, Path data, Path log, long logBegin) {
+    private ServerProcess(@Nullable Process starter, Path data, Path log, long logBegin) {
         this.starter = starter;
         this.data = data;
         this.log = log;
@@ -71,6 +74,18 @@ public final class ServerProcess {
         }
     }
 
+    /** Returns the server that runs in a directory, or starts it. */
+    static ServerProcess running(List<String> command, Path data, Path log) {
+        return RunningServer.runsIn(data) ? new ServerProcess(null, data, log, log.toFile().length()) : launch(command, data, log);
+    }
+
+    /** Returns the program and the arguments of the server itself. Source: PostgreSQL 17, {@code CreateOptsFile}. */
+    List<String> command() throws IOException {
+        return Stream.of(Files.readString(data.resolve("postmaster.opts")).strip().split(" \""))
+                .map(word -> word.replaceFirst("\"$", ""))
+                .toList();
+    }
+
     /** Fails if this process is root's, because PostgreSQL would refuse to start. */
     public static void requireUnprivileged() {
         try {
@@ -93,7 +108,7 @@ public final class ServerProcess {
     }
 
     boolean isRunning() {
-        return starter.isAlive() || postmaster().isPresent();
+        return starter != null && starter.isAlive() || postmaster().isPresent();
     }
 
     private Optional<Long> postmaster() {
@@ -111,9 +126,9 @@ public final class ServerProcess {
                 .isPresent();
     }
 
-    /** Returns whether the server accepts connections. A hot standby does so during its recovery too. */
+    /** Returns whether the server accepts connections. A hot standby does so during its recovery too. A killed server leaves its file behind. */
     boolean isReady() {
-        return PostmasterPid.ifReadable(data).filter(PostmasterPid::isReady).isPresent();
+        return postmaster().isPresent() && PostmasterPid.ifReadable(data).filter(PostmasterPid::isReady).isPresent();
     }
 
     /** Returns the port; empty before the server has written it down. */

@@ -1,64 +1,49 @@
 package io.tidemark.pipeline.restore.start;
 
-import static io.tidemark.pipeline.base.control.Await.await;
-import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
-import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.Message;
-import io.tidemark.pipeline.postgres.ArchiverState;
-import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.postgres.PostgresClient;
-import io.tidemark.pipeline.postgres.PostgresConnection;
-import io.tidemark.pipeline.postgres.QueryResult;
-import io.tidemark.pipeline.postgres.SessionMode;
-import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.restore.archiving.ArchiveProof;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
-import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
 
 /** {@code restore --start}: starts the restored server with its own configuration, and waits for its target. */
 public final class ServerStart {
     /** The port of a copy, beside an origin that has the default. */
     private static final int PORT_OF_COPIES = 5433;
 
-    private static final List<String> LOGIN_KEYWORDS = List.of("user", "passfile", "dbname");
-    private static final Set<String> THIS_HOST = Set.of("localhost", "127.0.0.1", "::1");
-    private static final Set<String> LOGIN_VARIABLES = Set.of("HOME", "PGUSER", "PGPASSWORD", "PGPASSFILE");
+    
 
     private final StartCommand command;
     private final ServerPrograms programs;
     private final @Nullable Integer port;
     private final @Nullable Path log;
     private final Stay stay;
+    private final Wishes wishes;
 
     /** Found before {@code --in-place} renames the directory that tells it. */
     private @Nullable Path program;
@@ -68,7 +53,8 @@ public final class ServerStart {
      * @param log null for {@code server.log} in the data directory
      */
     public ServerStart(
-            StartCommand command, ServerPrograms programs, @Nullable Integer port, @Nullable Path log, Stay stay) {
+            StartCommand command, ServerPrograms programs, @Nullable Integer port, @Nullable Path log, Stay stay, Wishes wishes) {
+        this.wishes = wishes;
         this.stay = stay;
         this.command = command;
         this.programs = programs;
@@ -82,6 +68,25 @@ public final class ServerStart {
      * @param connection that of the cluster; its role, password file and database are used, and its host if that is this one
      */
     public record Access(PostgresClient client, String connection, Map<String, String> environment) {}
+
+    /**
+     * @param typed the command as the user has typed it
+     * @param opensAtOnce whether the indexes stay unchecked
+     * @param setsArchivingUpLater whether production cannot archive yet, because its host has no configuration
+     */
+    public record Wishes(OwnCommand typed, boolean opensAtOnce, boolean setsArchivingUpLater) {}
+
+    /**
+     * What a start works with.
+     *
+     * @param progress shows a step of this name while it runs
+     */
+    public record Means(Access access, ArchiveProof proof, Clock clock, Scheduler timer, Shown progress) {}
+
+    /** Shows the progress of steps. */
+    public interface Shown {
+        <T> T during(String what, Function<Progress, T> steps);
+    }
 
     /** How long the server runs. */
     public enum Stay {
@@ -104,6 +109,15 @@ public final class ServerStart {
             List<String> usableDatabases,
             @Message List<String> notes,
             @Json.IfPresent ArchiveProof.@Nullable Archiving archiving) {}
+
+    /** @param fault what the command ends with, after it has reported the start; null if all is well */
+    public record Outcome(Started started, @Nullable PostgresFailed fault) {
+        public void requireNoFault() {
+            if (fault != null) {
+                throw fault;
+            }
+        }
+    }
 
     /** Fails if the server could not be started after this plan, as far as that is known before anything is written. */
     public void requirePossible(RestorePlan plan) {
@@ -188,161 +202,51 @@ public final class ServerStart {
     }
 
     /**
-     * Starts the server of a restore that has been carried out, and returns when it has reached the target.
+     * Starts the server of a restore that has been carried out, and returns when it has reached the target and is open to clients.
      *
      * @throws PostgresFailed also if one of its databases cannot be used. The server runs on then, for the sake of the others
      */
-    public Started run(RestorePlan plan, RecoveryWatch watch, Access access, ArchiveProof proof, Progress progress) {
+    public Outcome run(RestorePlan plan, Means means) {
         Path file = log == null ? plan.directory().resolve("server.log") : log;
-        List<String> words = words(plan);
-        AtomicReference<ServerProcess> started = new AtomicReference<>();
-        boolean pauses = plan.request().destination().action() == Destination.Action.PAUSE;
-        Recovered recovered = watch.follow(
-                () -> started.updateAndGet(none -> ServerProcess.launch(words, plan.directory(), file)),
-                server -> pauses && server.isReady() ? paused(server, access) : Optional.empty(),
-                progress);
-        String number = requireNonNull(started.get()).port();
-        if (number.isEmpty()) {
-            throw new PostgresFailed(
-                    "PostgreSQL has reached the target, and has ended since then", "its log is " + file);
+        Destination destination = plan.request().destination();
+        StartRecord start = new StartRecord(
+                StartRecord.digest(wishes.typed()),
+                words(plan),
+                file,
+                log == null ? command.debianLog(plan.directory()).orElse(file) : file,
+                destination.lineage(),
+                !wishes.setsArchivingUpLater() && !plan.settings().contains(new ServerSetting("archive_mode", "off")),
+                Course.of(plan));
+        StartedServer server = new StartedServer(start, means, wishes, stay);
+        if (destination.action() == Destination.Action.PAUSE) {
+            return server.untilPaused(plan);
         }
-        Path output = log == null ? command.debianLog(plan.directory()).orElse(file) : file;
-        if (stay == Stay.UNTIL_PROMOTED) {
-            watch.shutDown(started.get());
-            return new Started(recovered, Integer.parseInt(number), output, List.of(), List.of(), null);
-        }
-        DatabaseTrial.Outcome tried = tryDatabases(plan, started.get(), access);
-        ArchiveProof.Archiving archiving = plan.request().destination().lineage() == Destination.Lineage.SAME_CLUSTER
-                ? proof.of(plan, recovered.timeline(), failures(started.get(), access))
-                : null;
-        if (!tried.unusable().isEmpty()) {
-            List<String> details = new ArrayList<>();
-            tried.unusable().forEach((database, why) -> details.add("database " + database + ": " + why));
-            tried.notes().forEach(note -> details.add("note: " + note));
-            if (archiving != null && archiving.state() != ArchiveProof.State.WORKS) {
-                details.add("warning: " + archiving.text());
-            }
-            throw new PostgresFailed(
-                    "the server has reached the target and runs on port " + number + ", but "
-                            + Plural.of(tried.unusable().size(), "database") + " cannot be used: "
-                            + LostState.named(tried.unusable().keySet()),
-                    "if a locale or a library is missing, install it and restart the server; no new restore is needed. Its log is "
-                            + output,
-                    null,
-                    details,
-                    null);
-        }
-        return new Started(recovered, Integer.parseInt(number), output, tried.usable(), tried.notes(), archiving);
+        start.close();
+        return server.untilOpen(plan);
     }
 
-    /** Counts the failures of {@code archive_command}. A recovery resets the server's counter. */
-    private static LongSupplier failures(ServerProcess server, Access access) {
-        List<DatabaseTrial.Login> logins = new ArrayList<>(logins(server, access));
-        return () -> {
-            AtomicLong count = new AtomicLong();
-            while (!logins.isEmpty()) {
-                try {
-                    logins.get(0)
-                            .in(
-                                    databaseOf(access).orElse("postgres"),
-                                    session -> count.set(
-                                            await(ArchiverState.read(session)).failedCount()));
-                    return count.get();
-                } catch (TidemarkException refused) {
-                    logins.remove(0);
-                }
-            }
-            return server.logged("archive command failed");
-        };
+    /**
+     * Finishes the start of an earlier run of the same command; empty if there is none. Over a server that is stopped, a restore in place begins
+     * anew instead, because its target may be another one by now.
+     */
+    public Optional<Outcome> finish(Destination destination, Means means) {
+        return StartRecord.in(destination.directory())
+                .filter(start -> stay == Stay.RUNNING && start.command().equals(StartRecord.digest(wishes.typed())))
+                .filter(start -> destination.onto() == Destination.Onto.NOTHING || RunningServer.runsIn(start.directory()))
+                .map(start -> new StartedServer(start, means, wishes, stay).untilOpen(null));
     }
 
-    /** pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all. */
-    private static List<DatabaseTrial.Login> logins(ServerProcess server, Access access) {
-        return Stream.of(access.connection(), "")
-                .distinct()
-                .map(connection -> loginOfTrial(server, new Access(access.client(), connection, access.environment())))
-                .toList();
-    }
 
-    private static DatabaseTrial.Outcome tryDatabases(RestorePlan plan, ServerProcess server, Access access) {
-        List<String> first = Stream.concat(databaseOf(access).stream(), Stream.of("postgres", "template1"))
-                .filter(database -> !plan.databases().leftOut().containsValue(database))
-                .distinct()
-                .toList();
-        return new DatabaseTrial(plan, logins(server, access), DatabaseTrial.Purpose.SERVICE).run(first);
-    }
 
-    private static DatabaseTrial.Login loginOfTrial(ServerProcess server, Access access) {
-        return (database, steps) -> {
-            PostgresConnection session =
-                    await(access.client().connect(login(server, access).withDatabase(database), SessionMode.SQL));
-            try {
-                String process =
-                        await(session.query("SELECT pg_backend_pid()")).single().text(0);
-                // If the server listens on other addresses only, another one may have its port on the loopback address.
-                if (!server.hasStarted(Long.parseLong(requireNonNull(process)))) {
-                    throw new PostgresFailed(
-                            "another server answers at " + session.server().where());
-                }
-                steps.accept(session);
-            } finally {
-                awaitCleanUp(Duration.ofSeconds(5), session.close());
-            }
-        };
-    }
 
-    private static Optional<String> databaseOf(Access access) {
-        try {
-            return Optional.ofNullable(Conninfo.words(access.connection()).get("dbname"));
-        } catch (TidemarkException saidAtTheLogin) {
-            return Optional.empty();
-        }
-    }
 
-    private static Optional<Lsn> paused(ServerProcess server, Access access) {
-        PostgresConnection session;
-        try {
-            session = await(access.client().connect(login(server, access), SessionMode.SQL));
-        } catch (PostgresFailed refused) {
-            if (!server.isReady()) {
-                return Optional.empty();
-            }
-            throw new PostgresFailed(
-                    "the server runs, but only a session can tell whether it has paused at the target: "
-                            + refused.getMessage(),
-                    "ask it yourself: SELECT pg_catalog.pg_get_wal_replay_pause_state()",
-                    refused);
-        }
-        try {
-            QueryResult.Row row = await(
-                            session.query(
-                                    "SELECT CASE WHEN pg_is_in_recovery() THEN pg_get_wal_replay_pause_state() END, pg_last_wal_replay_lsn()"))
-                    .single();
-            return "paused".equals(row.text(0))
-                    ? Optional.ofNullable(row.text(1)).map(Lsn::parse)
-                    : Optional.empty();
-        } finally {
-            awaitCleanUp(Duration.ofSeconds(5), session.close());
-        }
-    }
 
-    /** Takes nothing from the cluster's connection or from the environment that could lead to another server. */
-    private static ConnectionSettings login(ServerProcess server, Access access) {
-        Map<String, String> words = new TreeMap<>(Conninfo.words(access.connection()));
-        // The password file has the password under the host of the connection.
-        String host = words.getOrDefault("host", "");
-        words.keySet().retainAll(LOGIN_KEYWORDS);
-        words.putAll(Map.of(
-                "host",
-                THIS_HOST.contains(host)
-                        ? host
-                        : server.socketDirectory().isEmpty() ? "127.0.0.1" : server.socketDirectory(),
-                "port",
-                server.port(),
-                "sslmode",
-                "disable"));
-        Map<String, String> variables = new TreeMap<>(access.environment());
-        variables.keySet().retainAll(LOGIN_VARIABLES);
-        return ConnectionSettings.of(words, variables);
-    }
+
+
+
+
+
+
+
+
 }

@@ -23,17 +23,17 @@ final class CopyConfigurationTest {
     }
 
     @Test
-    void jobRunnersAndForeignReplication_areNotLoaded_allElseIs() {
+    void onlyKnownLibraries_areLoaded_andTheOthersAreNamed() {
         CopyConfiguration copy = ofCopy(
                 null,
                 List.of(
                         "shared_preload_libraries = 'old'\n",
-                        "Shared_Preload_Libraries = 'pg_tde, \"$libdir/pg_cron\",pg_stat_statements , spock.so'  # restart\n"),
+                        "Shared_Preload_Libraries = 'pg_tde, \"$libdir/pg_cron\",pgaudit , spock.so, our_worker'  # restart\n"),
                 List.of());
 
         assertThat(copy.settings())
-                .containsExactly(new ServerSetting("shared_preload_libraries", "pg_tde, pg_stat_statements"));
-        assertThat(copy.notes()).singleElement().asString().contains("pg_cron, spock");
+                .containsExactly(new ServerSetting("shared_preload_libraries", "pg_tde, pgaudit"));
+        assertThat(copy.notes()).singleElement().asString().contains("pg_cron, spock, our_worker");
         assertThat(copy.adoptionNote())
                 .contains("max_logical_replication_workers")
                 .contains("shared_preload_libraries");
@@ -61,7 +61,7 @@ final class CopyConfigurationTest {
 
         assertThat(copy.settings()).isEmpty();
         assertThat(copy.notes()).singleElement().asString().contains("remove it from");
-        assertThat(ofCopy("pg_stat_statements", NONE, List.of()).notes()).isEmpty();
+        assertThat(ofCopy("pgaudit", NONE, List.of()).notes()).isEmpty();
     }
 
     @Test
