@@ -5,14 +5,14 @@ import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.kmip.text.PemText;
 import io.tidemark.kmip.text.UnusableFile;
-import io.tidemark.pipeline.base.config.KeyLikeText;
 import io.tidemark.pipeline.base.config.PrivateFile;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ public final class RecoveryKeyFile {
             if (Files.isRegularFile(file)
                     && Files.isReadable(file)
                     && Files.size(file) <= MAX_BYTES
-                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains("BEGIN PUBLIC KEY")) {
+                    && WholeFile.SMALL.text(file).contains("BEGIN PUBLIC KEY")) {
                 throw new UsageError(
                         file + " is the public half of a recovery key, which decrypts nothing",
                         "name the private key from the safe, whose file has no .pub",

@@ -3,10 +3,10 @@ package io.tidemark.pipeline.setup;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 
-import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.ShellLine;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import java.nio.file.Path;
@@ -68,6 +68,13 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
                         session,
                         "SELECT lower(name), setting FROM pg_catalog.pg_file_settings WHERE lower(name) IN " + NAMES
                                 + " ORDER BY seqno"));
+    }
+
+    /** Returns about how much room a restored copy of the server needs: that of all databases. */
+    public static long bytesOfACopy(PostgresConnection session) {
+        return Long.parseLong(
+                values(session, "SELECT 'all', sum(pg_catalog.pg_database_size(oid)) FROM pg_catalog.pg_database")
+                        .getOrDefault("all", "0"));
     }
 
     private static Map<String, String> values(PostgresConnection session, String sql) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.base.config;
 
+import io.tidemark.pipeline.base.secret.KeyLikeText;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.base.config;
 import io.tidemark.kmip.text.SecretText;
 import io.tidemark.pipeline.base.config.declaration.SettingType;
 import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;

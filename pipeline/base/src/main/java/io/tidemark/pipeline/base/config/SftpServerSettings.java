@@ -6,6 +6,7 @@ import io.tidemark.pipeline.base.config.declaration.SettingType;
 import io.tidemark.pipeline.base.config.declaration.SettingValues;
 import io.tidemark.pipeline.base.config.declaration.WholeNumber;
 import io.tidemark.pipeline.base.config.declaration.Words;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import io.tidemark.sinks.sftp.SftpSettings;
 import java.nio.file.Path;
 import java.util.List;

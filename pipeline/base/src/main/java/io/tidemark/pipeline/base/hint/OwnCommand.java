@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.base.hint;
 
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record OwnCommand(List<String> words) {
     public static final OwnCommand NONE = new OwnCommand(List.of());
-
-    /** Hints end up in logs, so a command with a password is not repeated. */
-    private static final Pattern PASSWORD = Pattern.compile("(?i)(?<![.-])password\\s*=|://[^/]*:[^/]*@");
 
     /** @param value null for an option without one */
     public record Option(String name, @Nullable String value) {
@@ -56,9 +53,9 @@ public record OwnCommand(List<String> words) {
         return new OwnCommand(kept);
     }
 
-    /** Returns whether somebody has typed it, and it has no password. */
+    /** Returns whether somebody has typed it, and it has no secret. Hints end up in logs. */
     public boolean canBeShown() {
-        return !words.isEmpty() && words.stream().noneMatch(PASSWORD.asPredicate());
+        return !words.isEmpty() && words.stream().noneMatch(QuotedSecrets::seemToBeInOwnArgument);
     }
 
     /** Returns the command without some options that take no value. */

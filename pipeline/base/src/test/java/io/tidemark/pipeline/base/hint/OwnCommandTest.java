@@ -17,6 +17,11 @@ final class OwnCommandTest {
             restore --key db=p:k --key p:k        | --key    | q:new | tidemark restore --key db=p:k --key q:new
             restore --yes --to x                  | --yes    |       | tidemark restore --to x --yes
             restore --set connection=password=abc | --backup | B     | add --backup B
+            restore --primary pass%77ord=abc      | --backup | B     | add --backup B
+            rehearse --server-setting a.token=abc | --backup | B     | add --backup B
+            restore --principal-key=ring:new      | --yes    |       | tidemark restore --principal-key=ring:new --yes
+            restore --set keys.recovery-key=/k    | --yes    |       | tidemark restore --set keys.recovery-key=/k --yes
+            restore --set=s3.secret-key=env:KEY   | --yes    |       | tidemark restore --set=s3.secret-key=env:KEY --yes
             """)
     void offer_changesOnlyItsOption(String typed, String option, String value, String offered) {
         assertThat(new OwnCommand(List.of(typed.split(" ", -1))).offer(List.of(new OwnCommand.Option(option, value))))

@@ -3,9 +3,9 @@ package io.tidemark.pipeline.check.server;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
-import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.host.ShellLine;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.check.server;
 
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
 import io.tidemark.pipeline.base.config.Concern;
-import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;

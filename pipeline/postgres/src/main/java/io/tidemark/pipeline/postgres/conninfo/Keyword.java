@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
-import io.tidemark.pipeline.base.config.KeyLikeText;
 import io.tidemark.pipeline.base.config.NearestWord;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.server;
 import static io.tidemark.pipeline.restore.request.Note.Kind.ROUTINE;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
-import io.tidemark.pipeline.base.config.QuotedSecrets;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.List;

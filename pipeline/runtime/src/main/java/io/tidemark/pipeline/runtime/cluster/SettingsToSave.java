@@ -2,11 +2,11 @@ package io.tidemark.pipeline.runtime.cluster;
 
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import io.tidemark.pipeline.repository.catalog.heads.SavedSettings;
 import io.tidemark.pipeline.runtime.Site;
 import java.util.ArrayList;

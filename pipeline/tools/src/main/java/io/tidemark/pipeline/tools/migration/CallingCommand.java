@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.tools.migration;
 
-import io.tidemark.pipeline.base.config.QuotedSecrets;
 import io.tidemark.pipeline.base.host.ShellLine;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

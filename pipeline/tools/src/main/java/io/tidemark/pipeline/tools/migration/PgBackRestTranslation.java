@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.tools.migration;
 
-import io.tidemark.pipeline.base.config.KeyLikeText;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

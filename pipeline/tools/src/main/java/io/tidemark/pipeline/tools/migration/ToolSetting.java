@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.tools.migration;
 
-import io.tidemark.pipeline.base.config.KeyLikeText;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.util.Locale;
 
 /**

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.tools.support;
 
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.KeyLikeText;
-import io.tidemark.pipeline.base.config.QuotedSecrets;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
+import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import java.util.regex.Pattern;
 
 /**

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.base.config;
+package io.tidemark.pipeline.base.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

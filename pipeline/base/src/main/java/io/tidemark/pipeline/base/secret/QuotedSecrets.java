@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.base.config;
+package io.tidemark.pipeline.base.secret;
 
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -48,6 +48,12 @@ public final class QuotedSecrets {
     private static final Pattern OF_COMMANDS = Pattern.compile(
             "(?i)(?:secret|pass|password|passphrase|key|key_id|token)[= ]|(?-i:\\s-(?:[kuwH] |p ?[^\\s\\d/]))|--user[= ]\\S*:|\\b(?:echo|printf) |<<<|(?:^|\\s)(?!PG|AWS_REGION)\\w+=[^/]");
 
+    /** Tidemark's options for keys take names and paths. */
+    private static final Pattern OWN_OPTION = Pattern.compile("^--(?:set|[a-z-]+-key)=");
+
+    /** Tidemark's settings for secrets say only where the secret is. */
+    private static final Pattern REFERENCE = Pattern.compile("[\\w.-]+=(?:file:|env:|/)[^=]*");
+
     private QuotedSecrets() {}
 
     /** Returns a line of free text without what looks like a secret. */
@@ -67,6 +73,12 @@ public final class QuotedSecrets {
                 || LOGIN.matcher(value)
                         .results()
                         .anyMatch(login -> login.group().indexOf(':', 1) > 0);
+    }
+
+    /** Does the same for one argument of Tidemark itself. */
+    public static boolean seemToBeInOwnArgument(String word) {
+        String value = OWN_OPTION.matcher(word).replaceFirst("");
+        return !REFERENCE.matcher(value).matches() && seemToBeIn(value);
     }
 
     /** Returns whether a command line seems to have a secret. For a command that the user must get back whole, or not at all. */
@@ -113,7 +125,7 @@ public final class QuotedSecrets {
             }
             String bare = word.replaceFirst("(?s)^(['\"])(.*)\\1$", "$2");
             if (isOurs && !PLACEHOLDER.matcher(bare).find()) {
-                return bare.contains("=file:/") || !seemToBeIn(bare) ? word : HIDDEN;
+                return seemToBeInOwnArgument(bare) ? HIDDEN : word;
             }
             if (TAKES_A_SECRET.matcher(before).matches() || before.equals("<<<")) {
                 return bare.matches("%+[pfr]") ? word : HIDDEN;

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.base.config;
+package io.tidemark.pipeline.base.secret;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -60,7 +60,7 @@ public final class KeyLikeText {
      * Returns the value of a setting as it may be shown. Hex digits alone stay, because they may be a cluster's root or a
      * digest; only in a path that does not exist they are left out.
      */
-    static String shownValue(String value) {
+    public static String shownValue(String value) {
         int start = value.startsWith("file:") ? "file:".length() : 0;
         try {
             return value.startsWith("/", start)
