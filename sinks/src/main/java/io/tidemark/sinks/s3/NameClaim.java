@@ -11,10 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -25,17 +28,38 @@ import reactor.core.publisher.Mono;
  * <p>So a writer first puts a claim of its own, and then lists the claims on that name. Of two writers, at least one sees the other's claim and
  * steps back. A claim is deleted only after the write, so a later writer finds the object. This needs listings that show a new object at once.
  *
- * <p>Source: docs/FORMAT.md, section 8.
+ * <p>A claim may outlive its writer's attempt: the key may not delete, or Backblaze B2 goes on listing a file that was hidden in the second of
+ * its upload. Each new try would then meet the claim of the last one. So a writer that has failed marks a claim that stays as ended. It also
+ * remembers its last claims, because the store may be away for the mark too.
  *
- * @param isWorthIt false for objects that are soon replaced, and that many requests would delay. The writer only looks before and after
+ * <p>Source: docs/FORMAT.md, section 8.
  */
-record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> isWorthIt, Random random) {
+final class NameClaim {
 
     /** After this time, by the store's clock, a claim is taken for that of a killed process. */
     static final Duration LIFETIME = Duration.ofMinutes(1);
 
     /** {@code check} deletes old objects there. */
     private static final String PLACE = "index/check/claim-";
+
+    private static final String ENDED = ".ended";
+    private static final int MOST_REMEMBERED = 1024;
+
+    private final PutRequests puts;
+    private final SortedListing listing;
+    private final Predicate<ObjectName> isWorthIt;
+    private final Random random;
+
+    /** The claims of this writer's last attempts, which are over. The oldest comes first. */
+    private final Set<ObjectName> ended = new LinkedHashSet<>();
+
+    /** @param isWorthIt false for objects that are soon replaced, and that many requests would delay. The writer only looks before and after */
+    NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> isWorthIt, Random random) {
+        this.puts = puts;
+        this.listing = listing;
+        this.isWorthIt = isWorthIt;
+        this.random = random;
+    }
 
     /**
      * Runs the request that makes an object, if the name is free and nobody else is writing it.
@@ -56,7 +80,9 @@ record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> 
                         .then(listing.list(claims, "").collectList())
                         .flatMap(all -> isAlone(ours, all))
                         .flatMap(alone -> ifFree(name, alone ? written(name, write) : Mono.error(() -> busy(name)))),
-                this::release);
+                ours -> release(remembered(ours)),
+                (ours, failure) -> withdraw(remembered(ours)),
+                ours -> withdraw(remembered(ours)));
     }
 
     /** Also deletes the claims of killed processes. */
@@ -75,9 +101,41 @@ record NameClaim(PutRequests puts, SortedListing listing, Predicate<ObjectName> 
         List<StoredObject> old = claims.stream()
                 .filter(claim -> claim.modified().plus(LIFETIME).isBefore(now))
                 .toList();
+        Set<String> names = claims.stream().map(claim -> claim.name().value()).collect(Collectors.toSet());
+        boolean isAlone = claims.stream()
+                .filter(claim -> !old.contains(claim))
+                .map(StoredObject::name)
+                .allMatch(claim -> claim.equals(ours)
+                        || claim.value().endsWith(ENDED)
+                        || names.contains(claim.value() + ENDED)
+                        || hasEnded(claim));
         return Flux.fromIterable(old)
                 .transform(inTurn(claim -> release(claim.name())))
-                .then(Mono.just(claims.size() - old.size() == 1));
+                .then(Mono.just(isAlone));
+    }
+
+    private synchronized ObjectName remembered(ObjectName claim) {
+        ended.add(claim);
+        if (ended.size() > MOST_REMEMBERED) {
+            ended.remove(ended.iterator().next());
+        }
+        return claim;
+    }
+
+    private synchronized boolean hasEnded(ObjectName claim) {
+        return ended.contains(claim);
+    }
+
+    /** Ends the claim of an attempt that has failed. After a success no mark is needed, because later writers find the object. */
+    private Mono<Void> withdraw(ObjectName claim) {
+        return puts.requests()
+                .delete(claim)
+                .then(listing.list(claim.value(), "").hasElements())
+                .onErrorReturn(StoreException.class, true)
+                .filter(stays -> stays)
+                .flatMap(stays ->
+                        puts.putEmpty(ObjectName.of(claim.value() + ENDED)).then())
+                .onErrorComplete(StoreException.class);
     }
 
     private Mono<Void> release(ObjectName claim) {

@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -199,5 +200,37 @@ final class NameClaimTest {
                 .publishOn(Schedulers.boundedElastic())
                 .filter(tick -> condition.getAsBoolean())
                 .blockFirst(PATIENCE);
+    }
+
+    /** Backblaze B2 may go on listing a file that was hidden in the second of its upload, and some keys may not delete. */
+    @ParameterizedTest
+    @CsvSource({"204, NoContent", "403, AccessDenied"})
+    void claimsThatStay_blockNeitherTheNextTry_norTheNextProcess(int status, String code) {
+        S3Fault.Requests deletes = S3Fault.on(S3Operation.DELETE_OBJECT);
+        scripted.server.play(
+                status == 204 ? deletes.answersBody(status, "") : deletes.answers(status, code),
+                WRITES.untilAfter(2).answers(503, "ServiceUnavailable"));
+
+        for (int tries = 0; tries < 2; tries++) {
+            assertThatThrownBy(() -> put(Upload.Form.WHOLE_IF_SHORT, 1).block(PATIENCE))
+                    .hasMessageContaining("503");
+        }
+
+        assertThat(scripted.store()
+                        .putIfAbsent(NAME, ObjectBody.of(new byte[] {1}))
+                        .block(PATIENCE))
+                .isEqualTo(PutOutcome.CREATED);
+    }
+
+    @Test
+    void claimThatAnOutageHasLeft_doesNotBlockItsWriter() {
+        scripted.server.play(
+                S3Fault.on(S3Operation.DELETE_OBJECT).nth(1).answers(503, "ServiceUnavailable"),
+                S3Fault.on(S3Operation.PUT_OBJECT).keyHolds(".ended").answers(503, "ServiceUnavailable"),
+                WRITES.nth(1).answers(503, "ServiceUnavailable"));
+        assertThatThrownBy(() -> put(Upload.Form.WHOLE_IF_SHORT, 1).block(PATIENCE))
+                .hasMessageContaining("503");
+
+        assertThat(put(Upload.Form.WHOLE_IF_SHORT, 1).block(PATIENCE)).isEqualTo(PutOutcome.CREATED);
     }
 }
