@@ -101,11 +101,15 @@ record RemoteWalk(RemoteRoot root, int pageEntries) {
         }));
     }
 
-    /** Most servers list "." even in an empty directory. On those, a directory without any name has ended too early. */
+    /**
+     * OpenSSH answers a failed read of a directory as it does its end, and SFTP has no count of the names. So each directory is read twice, and
+     * a name counts if either reading has it. Most servers list "." even in an empty directory. On those, a directory without any name has ended
+     * too early.
+     */
     private Mono<Void> readAll(String path, Consumer<Answer.Entry> consider) {
         AtomicBoolean hasNames = new AtomicBoolean();
         return readIfThere(path, consider.andThen(entry -> hasNames.set(true)))
-                .then(Mono.defer(() -> hasNames.get() ? Mono.empty() : requireEmpty(path)));
+                .then(Mono.defer(() -> hasNames.get() ? readIfThere(path, consider) : requireEmpty(path)));
     }
 
     /** The directory may be gone. Otherwise its parent, which cannot be empty, shows whether this server lists ".". */

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -129,6 +130,19 @@ final class SftpAnswersTest {
 
         assertThat(untilReplaced).hasValueLessThanOrEqualTo(0);
         use.run();
+    }
+
+    /** OpenSSH answers a failed read of a directory as it does the directory's end. */
+    @Test
+    void directoryThatOnceEndsTooEarly_isListedWhole() throws IOException {
+        for (int i = 0; i < 98; i++) {
+            Files.createFile(root.resolve("b" + i));
+        }
+        chosenType = REQUESTS.get("READDIR");
+        replacement = HexFormat.of().parseHex(ANSWERS.get("EOF"));
+        untilReplaced.set(2);
+
+        assertThat(store.list("").count().block()).isEqualTo(99);
     }
 
     private Runnable use(String operation) throws IOException {
