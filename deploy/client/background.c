@@ -94,8 +94,7 @@ static bool leave_keeper_behind(char **own)
     return child == 0;
 }
 
-/* "own" is NULL if no keeper is needed. */
-static int start(char **own, char **program)
+int start_in_background(char **own, char **program)
 {
     int failure[2];
     if (pipe2(failure, O_CLOEXEC) != 0) {
@@ -108,7 +107,7 @@ static int start(char **own, char **program)
         setsid();
         pid_t second = fork();
         if (second == 0) {
-            if ((own == NULL || leave_keeper_behind(own)) && leave_the_caller())
+            if (leave_keeper_behind(own) && leave_the_caller())
                 execv(program[0], program);
         }
         int why = errno;
@@ -129,14 +128,4 @@ static int start(char **own, char **program)
         return 0;
     dprintf(STDERR_FILENO, "tidemark: cannot start %s: %s\n", program[0], strerror(why));
     return CANNOT_START;
-}
-
-int start_in_background(char **program)
-{
-    return start(NULL, program);
-}
-
-int start_below_keeper(char **own, char **program)
-{
-    return start(own, program);
 }

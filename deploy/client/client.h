@@ -20,11 +20,9 @@ bool find_daemon(struct sockaddr_un *place);
 /* Writes the request for these arguments into text. Returns its length, or 0 if it cannot be written or is longer than size. */
 size_t write_request(char *text, size_t size, int count, char **arguments);
 
-/* Starts a program that continues to run after its caller has ended. Returns 0 when the program has started. */
-int start_in_background(char **program);
-
-/* Does the same where PostgreSQL is the first process, and so adopts what is left behind. The program becomes the child of a keeper, which
+/* Starts a program that continues to run after its caller has ended. Returns 0 when the program has started. In a container PostgreSQL adopts
+ * what is left behind, if it is the first process now or becomes it later by exec. So the program is always the child of a keeper, which
  * ends with 0 however the program ends. "own" are the arguments of this process, which the keeper overwrites. */
-int start_below_keeper(char **own, char **program);
+int start_in_background(char **own, char **program);
 
 #endif

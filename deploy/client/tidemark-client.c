@@ -194,15 +194,13 @@ int main(int count, char **arguments)
         ;
     if (descriptor >= 0)
         close(descriptor);
-    bool kept = count > 1 && strcmp(arguments[1], "--start-kept") == 0;
-    if (count < 2 || ((kept || strcmp(arguments[1], "--start") == 0) && count < 3)) {
-        dprintf(STDERR_FILENO, "usage: tidemark-client ARGUMENT... | --start PROGRAM ARGUMENT... | --start-kept PROGRAM ARGUMENT...\n");
+    bool starts = count > 1 && strcmp(arguments[1], "--start") == 0;
+    if (count < (starts ? 3 : 2)) {
+        dprintf(STDERR_FILENO, "usage: tidemark-client ARGUMENT... | --start PROGRAM ARGUMENT...\n");
         return 2;
     }
-    if (kept)
-        return start_below_keeper(arguments, arguments + 2);
-    if (strcmp(arguments[1], "--start") == 0)
-        return start_in_background(arguments + 2);
+    if (starts)
+        return start_in_background(arguments, arguments + 2);
 
     signal(SIGPIPE, SIG_IGN);
     static const int deadly[] = {SIGTERM, SIGINT, SIGHUP, SIGQUIT};

@@ -79,6 +79,51 @@ final class FirstProcessTest {
                 .doesNotContain("terminating any other active server processes");
     }
 
+    /** The entry script of PostgreSQL's image does this when it makes a cluster. */
+    @Test
+    void killedDaemon_ofATemporaryServer_doesNotRestartSessions_afterTheEntryScriptHasBecomePostgres()
+            throws Exception {
+        assumeTrue(isPermitted(), "needs: unshare --pid, for which this is not root");
+        cluster.initRepositories();
+        PostgresServer server = cluster.newServer(Map.of(), "--wal-segsize=1");
+        server.start();
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "\"$@\" & wait; exec \"$@\"", "entry"));
+        command.addAll(commandLine(server));
+        server.stop();
+        cluster.killDaemons();
+        Files.deleteIfExists(cluster.directory().resolve("state/daemon.socket"));
+
+        Process container = startAsFirstProcess(command);
+        try {
+            Cluster.await(server, () -> answers(server), "the temporary server answers");
+            try (Connection session = server.connect()) {
+                archive(session);
+            }
+            Cluster.await(
+                    server,
+                    () -> Files.exists(cluster.directory().resolve("state/daemon.socket")),
+                    "the daemon listens");
+            ProcessHandle temporary = container
+                    .children()
+                    .flatMap(ProcessHandle::children)
+                    .filter(child -> child.info().command().orElse("").endsWith("/postgres"))
+                    .findFirst()
+                    .orElseThrow();
+            Signals.send("INT", temporary.pid());
+            Cluster.await(server, () -> !temporary.isAlive() && answers(server), "the server answers");
+            assertThat(Files.readAllLines(postmasterPid(server))).startsWith("1");
+            try (Connection session = server.connect()) {
+                assertThat(cluster.killDaemons()).as("daemons").isOne();
+                archive(session);
+            }
+            stop(container);
+        } finally {
+            container.destroyForcibly().waitFor();
+            Files.deleteIfExists(postmasterPid(server));
+        }
+        assertThat(Files.readString(log())).doesNotContain("terminating any other active server processes");
+    }
+
     private static boolean isPermitted() throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(FIRST_PROCESS);
         command.add("true");

@@ -12,8 +12,6 @@ import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -42,7 +40,7 @@ public final class BackgroundStart {
 
     private final Program program;
     private final List<SocketPlace> places;
-    private final Path processes;
+
     private final Clock clock;
     private final EventLog events;
 
@@ -59,14 +57,11 @@ public final class BackgroundStart {
         }
     }
 
-    /**
-     * @param places where a daemon may already be running; a new one listens in the first place
-     * @param processes {@code /proc}
-     */
-    public BackgroundStart(Program program, List<SocketPlace> places, Path processes, Clock clock, EventLog events) {
+    /** @param places where a daemon may already be running; a new one listens in the first place */
+    public BackgroundStart(Program program, List<SocketPlace> places, Clock clock, EventLog events) {
         this.program = program;
         this.places = List.copyOf(places);
-        this.processes = processes;
+
         this.clock = clock;
         this.events = events;
     }
@@ -86,7 +81,7 @@ public final class BackgroundStart {
             if (whyNot == null) {
                 places.get(0).make();
                 touch(places.get(0).lastStart());
-                run(isPostmaster(dataDirectory) ? "--start-kept" : "--start");
+                run();
             } else {
                 events.report(Event.of(DaemonEvent.NOT_STARTED).with("why", whyNot));
             }
@@ -139,29 +134,6 @@ public final class BackgroundStart {
         return wasTriedWithin(BETWEEN_STARTS) ? "one was started within the last minute" : null;
     }
 
-    /**
-     * Returns whether PostgreSQL may be process 1, as in many containers. It would then adopt the daemon, and restart all sessions if that is
-     * killed. So the client puts a keeper between the two.
-     */
-    private boolean isPostmaster(@Nullable Path dataDirectory) throws IOException {
-        String first = String.join("", lines(processes.resolve("1/comm"))).strip();
-        return first.equals("postgres")
-                || first.equals("postmaster")
-                || dataDirectory != null
-                        && PostmasterPid.ifReadable(dataDirectory)
-                                .map(server -> server.pid().equals(Optional.of(1L)))
-                                .orElse(true);
-    }
-
-    /** Returns the lines of the file; none if it does not exist, or this user may not read it. */
-    private static List<String> lines(Path file) throws IOException {
-        try {
-            return List.of(Files.readString(file, StandardCharsets.ISO_8859_1).split("\n", -1));
-        } catch (NoSuchFileException | AccessDeniedException nothing) {
-            return List.of();
-        }
-    }
-
     private boolean wasTriedWithin(Duration time) throws IOException {
         try {
             FileTime last = Files.getLastModifiedTime(places.get(0).lastStart());
@@ -178,9 +150,9 @@ public final class BackgroundStart {
         Files.setLastModifiedTime(file, FileTime.from(clock.instant()));
     }
 
-    private void run(String how) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(program.client().toString(), how, program.launcher().toString()));
+    private void run() throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                program.client().toString(), "--start", program.launcher().toString()));
         command.addAll(program.options());
         command.addAll(List.of("daemon", Reception.IF_BACKGROUND));
         ProcessBuilder builder =

@@ -80,7 +80,6 @@ final class NextCall {
         return new BackgroundStart(
                 new BackgroundStart.Program(client(), context.installation().launcher(), options(context, said)),
                 SocketPlace.allOfThisProcess(System.getenv()),
-                Path.of("/proc"),
                 context.clock(),
                 context.site().events());
     }
