@@ -2,6 +2,7 @@ package io.tidemark.kmip.tls;
 
 import io.tidemark.kmip.text.SecretText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -63,10 +64,18 @@ public record TlsFiles(
     }
 
     private record PasswordFile(Path path) implements Password {
+        private static final int MOST_BYTES = 1 << 16;
+
         @Override
         public char[] read() throws IOException {
-            byte[] content = Files.readAllBytes(path);
+            byte[] content;
+            try (InputStream in = Files.newInputStream(path)) {
+                content = in.readNBytes(MOST_BYTES + 1);
+            }
             try {
+                if (content.length > MOST_BYTES) {
+                    throw new IOException(path + " has more than " + MOST_BYTES + " bytes, which no password has");
+                }
                 return SecretText.firstLine(content);
             } finally {
                 Arrays.fill(content, (byte) 0);

@@ -13,6 +13,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -24,6 +25,7 @@ import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.sinks.ObjectStore;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -144,6 +146,23 @@ final class CodeRulesTest {
                         .filter(type -> !type.isAssignableTo(Detour.class))
                         .map(JavaClass::getSimpleName))
                 .containsExactlyInAnyOrderElementsOf(synchronous);
+    }
+
+    /** A file of any size can stand under a name that is meant for a small one. The demo reads only what it has written. */
+    @Test
+    void filesAreReadWhole_onlyWithALimit() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.tidemark.pipeline..")
+                .and()
+                .resideOutsideOfPackage("..tools.demo..")
+                .should()
+                .callMethodWhere(DescribedPredicate.<JavaMethodCall>describe(
+                        "reads a whole file",
+                        call -> call.getTargetOwner().isEquivalentTo(Files.class)
+                                && call.getName().matches("readAllBytes|readAllLines|readString")))
+                .because("WholeFile tests the size first")
+                .check(ALL);
     }
 
     /** Alarms look for a code, so no code may mean two things. */

@@ -29,6 +29,7 @@ import reactor.core.publisher.Mono;
  */
 final class AzureLogin {
     private static final String RESOURCE = "https://storage.azure.com/";
+    private static final int MOST_TOKEN_BYTES = 1 << 20;
     /** A key or signature is read again after half of this time, and after the service has refused it. */
     private static final Duration SECRET_LIFE = Duration.ofSeconds(20);
 
@@ -121,6 +122,9 @@ final class AzureLogin {
                     "AZURE_AUTHORITY_HOST must begin with https://, because it receives the pod's token", null);
         }
         try {
+            if (Files.size(file) > MOST_TOKEN_BYTES) {
+                throw new IOException("it has more than " + MOST_TOKEN_BYTES + " bytes");
+            }
             // Kubernetes replaces the file before its token expires.
             String form = "grant_type=client_credentials&client_id=" + encoded(client) + "&scope="
                     + encoded(RESOURCE + ".default")

@@ -25,6 +25,7 @@ import org.apache.sshd.common.signature.BuiltinSignatures;
 
 /** Decides whether a server is the configured one. A key that is not known is never accepted, and nothing is written. */
 final class HostKeys {
+    private static final int MOST_BYTES = 64 << 20;
 
     /** The kinds of host keys in the order in which they are tried, each as the algorithms of its signatures. */
     private static final List<List<BuiltinSignatures>> KINDS = List.of(
@@ -50,6 +51,9 @@ final class HostKeys {
             return;
         }
         try {
+            if (Files.size(file) > MOST_BYTES) {
+                throw new IOException("it has more than " + MOST_BYTES + " bytes");
+            }
             Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::consider);
         } catch (IOException e) {
             throw new AccessRefused(

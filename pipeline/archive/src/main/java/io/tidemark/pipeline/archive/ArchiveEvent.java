@@ -58,7 +58,7 @@ final class ArchiveEvent {
     static final EventKind DAMAGED_LABEL = new EventKind(
             "TM-ARC-021",
             Severity.WARN,
-            "the history file of a backup is empty or truncated: it is archived as it is, because recovery does not read it");
+            "the history file of a backup is empty, truncated or too long: up to 1 MiB of it is archived, because recovery does not read it");
     static final EventKind RIVAL_PASSED = new EventKind(
             "TM-ARC-022",
             Severity.ERROR,

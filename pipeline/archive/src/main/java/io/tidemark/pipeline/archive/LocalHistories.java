@@ -3,10 +3,11 @@ package io.tidemark.pipeline.archive;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -86,11 +87,9 @@ final class LocalHistories {
      */
     static String text(Path path) {
         try {
-            long size = Files.size(path);
-            if (size > TimelineHistory.MAX_BYTES) {
-                throw new IntegrityFailed(path + " has " + size + " bytes, the limit is " + TimelineHistory.MAX_BYTES);
-            }
-            return Files.readString(path, StandardCharsets.ISO_8859_1);
+            return WholeFile.SMALL.text(path);
+        } catch (WholeFile.TooLong e) {
+            throw new IntegrityFailed(SystemWords.of(e), e);
         } catch (NoSuchFileException e) {
             throw new IntegrityFailed(path + " was removed while it was read", e);
         } catch (IOException e) {

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -73,6 +74,18 @@ final class OfferedFile {
                 .onErrorMap(
                         UncheckedIOException.class,
                         e -> new PostgresFailed("cannot read " + path + ": " + e.getMessage(), e));
+    }
+
+    /** Returns at most so many bytes from the beginning of the file, given. */
+    Flux<ByteBuf> beginning(int most) {
+        return sizeBytes() <= most
+                ? bytes()
+                : Flux.defer(() -> {
+                    AtomicInteger left = new AtomicInteger(most);
+                    return bytes().map(buffer -> buffer.writerIndex(
+                                    buffer.readerIndex() + Math.min(buffer.readableBytes(), left.get())))
+                            .takeUntil(buffer -> left.addAndGet(-buffer.readableBytes()) == 0);
+                });
     }
 
     private void requireUnchanged() {

@@ -98,7 +98,8 @@ final class WalPreparation {
                     .onTimeline(ownHistory(file, left));
         }
         SealedBody body = name instanceof WalFileName.BackupHistory label ? backupHistory(file, label) : history(file);
-        return new PreparedFile(name, null, file::bytes, body, left, null, ownHistory(file, left));
+        return new PreparedFile(
+                name, null, () -> file.beginning(MAX_TEXT_BYTES), body, left, null, ownHistory(file, left));
     }
 
     private HistoryFirst.@Nullable Own ownHistory(OfferedFile offered, LeftTimeline left) {
@@ -273,6 +274,7 @@ final class WalPreparation {
     /**
      * Stores the history file of a backup even if it is damaged. PostgreSQL writes it for people, and no recovery reads it. A
      * crash or a storage snapshot may leave it empty, and nobody can write it again. To refuse it would only stop archiving.
+     * Of a file that is too long, only the beginning is stored.
      */
     private SealedBody backupHistory(OfferedFile file, WalFileName.BackupHistory name) {
         String text = file.sizeBytes() > MAX_TEXT_BYTES ? "" : LocalHistories.text(file.path());
@@ -285,7 +287,7 @@ final class WalPreparation {
     }
 
     private SealedBody text(OfferedFile file, String kind) {
-        return SealedBody.ofFile(file::bytes, digest -> facts(file, kind, digest), compress);
+        return SealedBody.ofFile(() -> file.beginning(MAX_TEXT_BYTES), digest -> facts(file, kind, digest), compress);
     }
 
     private Facts facts(OfferedFile file, String kind, ContentDigest digest) {

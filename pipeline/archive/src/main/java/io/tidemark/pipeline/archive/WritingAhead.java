@@ -3,6 +3,7 @@ package io.tidemark.pipeline.archive;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.request.RecoveryRules;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
@@ -108,7 +109,7 @@ final class WritingAhead {
     private void read(Path file, Map<Path, ByteBuffer> content) throws IOException {
         Path place = origin.directory().resolve(file);
         if (!Files.notExists(place)) {
-            content.put(file, ByteBuffer.wrap(Files.readAllBytes(place)));
+            content.put(file, ByteBuffer.wrap(WholeFile.KEYS.bytes(place)));
         }
     }
 

@@ -255,6 +255,17 @@ final class WalArchiverTest {
         assertThat(read(OBJECT + ".00000028.backup")).isEqualTo(WalFixtures.clusterBackupHistory());
     }
 
+    @Test
+    void labelFileThatIsTooLong_isStoredOnlyUpToTheLimit() throws IOException {
+        String label = SEGMENT + ".00000028.backup";
+        bench.required("a", store).offer(label, new byte[3 * MIB]);
+
+        done(bench.push(label));
+
+        assertThat(bench.told()).contains("TM-ARC-021");
+        assertThat(read(OBJECT + ".00000028.backup").length).isEqualTo(MIB);
+    }
+
     /** Storage snapshots and crashes leave such files, and nobody can write them again. */
     @Test
     void labelFileThatIsEmptyOrCut_doesNotStopArchiving() throws IOException {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Remembers, in a file beside the public recovery key, where {@code setup} has written the private one. The methods block. */
+/** Remembers, in a file beside the public recovery key, where the private one was written. The methods block. */
 public final class RecoveryKeyPlace {
     private RecoveryKeyPlace() {}
 
@@ -20,7 +21,7 @@ public final class RecoveryKeyPlace {
     /** Returns the private key if it is still where it was written. */
     public static Optional<Path> stillHere(Path publicKey) {
         try {
-            return Optional.of(Path.of(Files.readString(note(publicKey)))).filter(Files::isRegularFile);
+            return Optional.of(Path.of(WholeFile.SMALL.utf8(note(publicKey)))).filter(Files::isRegularFile);
         } catch (IOException | InvalidPathException notMadeBySetup) {
             return Optional.empty();
         }

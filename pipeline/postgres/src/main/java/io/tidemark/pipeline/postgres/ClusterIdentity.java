@@ -4,11 +4,11 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.wal.KnownPostgres;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -48,7 +48,7 @@ public record ClusterIdentity(int postgres, long systemIdentifier, WalSegmentSiz
             return new ClusterIdentity(postgres, control.systemIdentifier(), control.segmentSize());
         }
         Path file = dataDirectory.resolve(PgControl.PATH);
-        ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer in = ByteBuffer.wrap(WholeFile.SMALL.bytes(file)).order(ByteOrder.LITTLE_ENDIAN);
         int length = checkedLength(in, file);
         Set<Integer> sizes = sizes(in, length);
         if (sizes.size() != 1) {
@@ -111,8 +111,8 @@ public record ClusterIdentity(int postgres, long systemIdentifier, WalSegmentSiz
     /** Returns the major version in {@code PG_VERSION}; 0 if the file is missing or has something else. Blocks. */
     public static int majorVersion(Path dataDirectory) throws IOException {
         try {
-            String text = Files.readString(dataDirectory.resolve(VERSION_FILE), StandardCharsets.ISO_8859_1)
-                    .strip();
+            String text =
+                    WholeFile.SMALL.text(dataDirectory.resolve(VERSION_FILE)).strip();
             return text.matches("[1-9][0-9]{0,2}") ? Integer.parseInt(text) : 0;
         } catch (NoSuchFileException none) {
             return 0;

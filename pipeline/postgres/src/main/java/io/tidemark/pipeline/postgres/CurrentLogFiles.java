@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,7 +14,10 @@ public final class CurrentLogFiles {
     public static Map<String, Path> of(Path dataDirectory) {
         Map<String, Path> files = new LinkedHashMap<>();
         try {
-            for (String line : Files.readAllLines(dataDirectory.resolve("current_logfiles"))) {
+            for (String line : WholeFile.SMALL
+                    .utf8(dataDirectory.resolve("current_logfiles"))
+                    .lines()
+                    .toList()) {
                 // Each line has a format, a blank and a path.
                 int blank = line.indexOf(' ');
                 if (blank > 0) {

@@ -5,11 +5,11 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.NotInThisVersion;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.wal.KnownPostgres;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -70,7 +70,7 @@ public record PgControl(
      */
     public static PgControl read(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(PATH);
-        return parse(ByteBuffer.wrap(Files.readAllBytes(file)), file.toString());
+        return parse(ByteBuffer.wrap(WholeFile.SMALL.bytes(file)), file.toString());
     }
 
     /**
@@ -142,8 +142,8 @@ public record PgControl(
 
     /** Returns whether the server of a data directory last ran with {@code wal_level = minimal}. Blocks. */
     public static boolean ranWithMinimalWal(Path dataDirectory) throws IOException {
-        ByteBuffer in =
-                ByteBuffer.wrap(Files.readAllBytes(dataDirectory.resolve(PATH))).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer in = ByteBuffer.wrap(WholeFile.SMALL.bytes(dataDirectory.resolve(PATH)))
+                .order(ByteOrder.LITTLE_ENDIAN);
         return in.getInt(Form.of(parse(in, PATH).version(), PATH).minRecoveryPoint + MAX_CONNECTIONS - 8) == 0;
     }
 

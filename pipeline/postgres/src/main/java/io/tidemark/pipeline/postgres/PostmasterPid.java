@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.postgres;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +30,7 @@ public final class PostmasterPid {
     /** Reads the file of a data directory. Blocks. */
     public static PostmasterPid read(Path dataDirectory) throws IOException {
         // The paths in the file may contain any byte but a line feed, so bytes that are not UTF-8 must not be an error.
-        String text = new String(Files.readAllBytes(dataDirectory.resolve(NAME)), StandardCharsets.UTF_8);
+        String text = WholeFile.SMALL.utf8(dataDirectory.resolve(NAME));
         return new PostmasterPid(List.of(text.split("\n", -1)));
     }
 

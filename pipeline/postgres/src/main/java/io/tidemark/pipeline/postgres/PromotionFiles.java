@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.postgres;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ public record PromotionFiles(Path dataDirectory) {
             return Optional.empty();
         }
         try {
-            String[] words = Files.readString(dataDirectory.resolve(WAITS)).split(" ", -1);
+            String[] words = WholeFile.SMALL.utf8(dataDirectory.resolve(WAITS)).split(" ", -1);
             return Optional.of(new Wait(
                     Stage.valueOf(words[0]), Instant.parse(words[1]), Instant.parse(words[2]), Lsn.parse(words[3])));
         } catch (NoSuchFileException justEnded) {

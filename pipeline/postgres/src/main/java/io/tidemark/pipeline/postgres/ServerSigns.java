@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -112,8 +112,8 @@ public record ServerSigns(Verdict verdict, String why) {
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
             for (Path process : processes) {
                 try {
-                    if (PROGRAMS.contains(Files.readString(process.resolve("comm"), StandardCharsets.ISO_8859_1)
-                            .split("\n", -1)[0])) {
+                    if (PROGRAMS.contains(
+                            WholeFile.SETTINGS.text(process.resolve("comm")).split("\n", -1)[0])) {
                         found.put(Long.valueOf(process.getFileName().toString()), process.resolve("cwd"));
                     }
                 } catch (IOException endedOrHidden) {
@@ -145,7 +145,7 @@ public record ServerSigns(Verdict verdict, String why) {
         }
         // The kernel prints the key as a signed number of 32 bits.
         String key = Integer.toString(new BigInteger(named[0]).intValue());
-        for (String line : Files.readAllLines(segments, StandardCharsets.ISO_8859_1)) {
+        for (String line : WholeFile.SETTINGS.text(segments).lines().toList()) {
             // key, id, rights, size, creator, last user, number of users
             String[] segment = words(line);
             if (segment.length > 6 && segment[0].equals(key) && segment[1].equals(named[1])) {
@@ -166,7 +166,9 @@ public record ServerSigns(Verdict verdict, String why) {
     private static boolean isOlderThanBoot(Path file) throws IOException {
         long written = Files.getLastModifiedTime(file).toInstant().getEpochSecond();
         return OF_ONE_HOST.contains(Files.getFileStore(file).type())
-                && Files.readAllLines(PROCESSES.resolve("stat"), StandardCharsets.ISO_8859_1).stream()
+                && WholeFile.SETTINGS
+                        .text(PROCESSES.resolve("stat"))
+                        .lines()
                         .anyMatch(
                                 line -> line.matches("btime [0-9]{1,12}") && written < Long.parseLong(words(line)[1]));
     }

@@ -1,9 +1,8 @@
 package io.tidemark.pipeline.postgres;
 
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +66,7 @@ public record ServerUnit(Path processes, Function<List<String>, Optional<String>
 
     private String groupsOf(long pid) {
         try {
-            return Files.readString(processes.resolve(pid + "/cgroup"), StandardCharsets.ISO_8859_1);
+            return WholeFile.SMALL.text(processes.resolve(pid + "/cgroup"));
         } catch (IOException gone) {
             return "";
         }

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.wal.SegmentCheck;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.postgres.wal.WalPageHeader;
@@ -56,7 +57,7 @@ public enum WalProtection {
             return NOT_WANTED;
         }
         try {
-            WalKeyFile keys = WalKeyFile.read(ByteBuffer.wrap(Files.readAllBytes(file)));
+            WalKeyFile keys = WalKeyFile.read(ByteBuffer.wrap(WholeFile.KEYS.bytes(file)));
             List<WalKeyFile.Entry> entries = keys.entries();
             if (entries.isEmpty() || entries.get(entries.size() - 1).kind() != WalKeyFile.Kind.ENCRYPTED) {
                 return NOT_WANTED;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
@@ -8,7 +9,6 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.OtherCluster;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,9 +34,8 @@ final class RefreshSigns {
             return false;
         }
         try {
-            List<TimelineHistory.Ancestor> ancestors = TimelineHistory.parse(
-                            timeline, Files.readString(file, StandardCharsets.ISO_8859_1))
-                    .ancestors();
+            List<TimelineHistory.Ancestor> ancestors =
+                    TimelineHistory.parse(timeline, WholeFile.SMALL.text(file)).ancestors();
             return !ancestors.isEmpty()
                     && OtherCluster.keepsItsDistance(
                             ancestors.get(ancestors.size() - 1).timeline().number(), timeline.number());

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.runtime;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.NodeName;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,8 @@ final class LocalNode {
             return cluster.node();
         }
         try {
-            String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+            String host =
+                    WholeFile.SMALL.utf8(Path.of("/proc/sys/kernel/hostname")).strip();
             return NodeName.of(host, realPath(dataDirectory.toAbsolutePath()));
         } catch (IOException e) {
             throw new UsageError("the node's default name needs the data directory " + dataDirectory + ": " + e, e);

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,7 +140,7 @@ public final class ChangedConfiguration {
             throw new RefusedForSafety(file + " was changed while this command ran", "run the command again");
         }
         try {
-            SmallFile.replace(file, ForeignEncoding.encodedLike(Files.readAllBytes(file), after.content()));
+            SmallFile.replace(file, ForeignEncoding.encodedLike(WholeFile.SETTINGS.bytes(file), after.content()));
         } catch (IOException e) {
             throw isReplaceable(file)
                     ? new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e)

@@ -6,11 +6,11 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallerView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +69,7 @@ final class SharedPaths {
     private static Stream<String> providerSettings(Path data) {
         try {
             return ProviderFile.readUndamaged(
-                            ByteBuffer.wrap(Files.readAllBytes(data.resolve("pg_tde/1664_providers"))))
+                            ByteBuffer.wrap(WholeFile.KEYS.bytes(data.resolve("pg_tde/1664_providers"))))
                     .providers()
                     .stream()
                     .flatMap(provider -> provider.options().fields().values().stream());

@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.backup.source;
 
 import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.Includes;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Role;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -45,8 +45,7 @@ final class ConfigurationSearch {
     /** Finds the configuration with which a stopped server ran last. PostgreSQL keeps the options of its last start in a file. */
     static FoundConfiguration ofStopped(Path dataDirectory, List<Path> listed) throws IOException {
         Path options = dataDirectory.resolve("postmaster.opts");
-        Matcher named = CONFIG_FILE.matcher(
-                Files.isReadable(options) ? Files.readString(options, StandardCharsets.ISO_8859_1) : "");
+        Matcher named = CONFIG_FILE.matcher(Files.isReadable(options) ? WholeFile.SMALL.text(options) : "");
         Path settings = dataDirectory.resolve(named.find() ? named.group(1) : StoredConfiguration.SETTINGS);
         Map<String, String> values = new HashMap<>(Map.of("config_file", settings.toString()));
         ServerConfiguration.read(settings).entries().forEach(entry -> values.put(entry.name(), entry.value()));

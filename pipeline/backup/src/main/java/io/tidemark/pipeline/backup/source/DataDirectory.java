@@ -4,6 +4,7 @@ import io.tidemark.pipeline.backup.run.FileStat;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.wal.KnownPostgres;
@@ -12,7 +13,6 @@ import io.tidemark.pipeline.repository.catalog.manifest.ClusterFacts;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +123,7 @@ record DataDirectory(
         if (!Files.isRegularFile(file)) {
             throw new UsageError(root + " is not a data directory: PG_VERSION is missing");
         }
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        String text = WholeFile.SMALL.text(file).strip();
         if (!text.matches("[1-9][0-9]{0,2}")) {
             throw new IntegrityFailed(file + " says '" + text + "', which is not a version of PostgreSQL");
         }

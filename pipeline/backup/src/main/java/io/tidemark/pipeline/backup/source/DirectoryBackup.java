@@ -22,7 +22,10 @@ import io.tidemark.pipeline.backup.run.FileProgress.Pages;
 import io.tidemark.pipeline.backup.run.Piece;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.base.event.Event;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.keys.tde.TdeDirectory;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
 import io.tidemark.pipeline.postgres.PgControl;
@@ -143,13 +146,20 @@ public final class DirectoryBackup {
                 .filter(timeline -> !timeline.equals(TimelineId.FIRST))
                 .transform(inTurn(timeline -> {
                     Path file = source.directory().wal().resolve(timeline + ".history");
-                    return blocking(() -> Files.exists(file)
-                                    ? Optional.of(ByteBuffer.wrap(Files.readAllBytes(file)))
-                                    : Optional.<ByteBuffer>empty())
+                    return blocking(() ->
+                                    Files.exists(file) ? Optional.of(history(file)) : Optional.<ByteBuffer>empty())
                             .flatMap(Mono::justOrEmpty)
                             .flatMap(content -> histories.put(set, timeline, content, file.toString()));
                 }))
                 .then();
+    }
+
+    private static ByteBuffer history(Path file) throws IOException {
+        try {
+            return ByteBuffer.wrap(WholeFile.SMALL.bytes(file));
+        } catch (WholeFile.TooLong e) {
+            throw new IntegrityFailed(SystemWords.of(e), "copy it from the pg_wal of another server of the cluster", e);
+        }
     }
 
     /** Nobody creates relations in a stopped directory: if a file's key is missing now, it will never appear. */

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
@@ -59,7 +60,7 @@ interface HostFiles {
             }
             requireSmall((Long) requireNonNull(stat.get("size")));
             return new Text(
-                    Files.readString(path, StandardCharsets.ISO_8859_1),
+                    WholeFile.SETTINGS.text(path),
                     new FileMode((Integer) requireNonNull(stat.get("mode")) & 0777),
                     Files.isSymbolicLink(path));
         };

@@ -14,13 +14,13 @@ import io.tidemark.pipeline.backup.run.Piece.Chunk;
 import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.run.TornPages;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
@@ -314,7 +314,7 @@ final class LiveReading implements AutoCloseable {
         Path onDisk = root.resolve(PgControl.PATH);
         for (int tries = 1; ; tries++) {
             FileStat stat = FileStat.of(onDisk);
-            byte[] content = Files.readAllBytes(onDisk);
+            byte[] content = WholeFile.SMALL.bytes(onDisk);
             try {
                 PgControl.parse(ByteBuffer.wrap(content), onDisk.toString());
                 ChunkSlot slot = ChunkSlot.from(slots);

@@ -328,6 +328,17 @@ final class BackupSourceTest {
     }
 
     @Test
+    void run_withAHugeHistoryFile_refusesItUnread() throws IOException {
+        bench.shelf();
+        bench.cluster.control(2, Lsn.parse("0/1000028"), Lsn.parse("0/1200100").value(), 2);
+        bench.cluster.write("pg_wal/00000002.history", new byte[(1 << 20) + 1]);
+
+        assertThatThrownBy(() -> bench.run())
+                .isInstanceOf(IntegrityFailed.class)
+                .hasMessageContainingAll("00000002.history", "1048577", "1048576");
+    }
+
+    @Test
     void run_whereAServerRuns_isRefusedAndAStalePidFileIsNot() throws IOException {
         bench.cluster.write("postmaster.pid", "999999999\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(paths(bench.run())).doesNotContain("postmaster.pid");

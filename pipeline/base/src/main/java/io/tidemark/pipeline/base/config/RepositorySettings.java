@@ -59,7 +59,7 @@ public record RepositorySettings(
         String group = "repository." + name;
         List<String> kinds = new ArrayList<>();
         for (String kind : List.of("s3", "azure", "gcs", "sftp")) {
-            if (values.keys().stream().anyMatch(key -> key.startsWith(group + "." + kind))) {
+            if (!values.keysFrom(group + "." + kind).isEmpty()) {
                 kinds.add(kind);
             }
         }

@@ -12,12 +12,16 @@ import java.util.Optional;
 public final class Settings {
     public static final List<Setting<?>> ALL = Configuration.ALL;
 
+    /** The parts of each setting's pattern, in the order of {@link #ALL}. A large configuration asks for them millions of times. */
+    private static final List<List<String>> PATTERNS =
+            ALL.stream().map(setting -> Setting.split(setting.pattern())).toList();
+
     private Settings() {}
 
     public static Optional<Setting<?>> of(List<String> key) {
-        for (Setting<?> setting : ALL) {
-            if (Setting.fits(Setting.split(setting.pattern()), key)) {
-                return Optional.of(setting);
+        for (int i = 0; i < PATTERNS.size(); i++) {
+            if (Setting.fits(PATTERNS.get(i), key)) {
+                return Optional.of(ALL.get(i));
             }
         }
         return Optional.empty();
@@ -25,10 +29,11 @@ public final class Settings {
 
     /** Returns whether the key names a list of values, such as {@code keys.provider.<name>.kmip.hosts}. */
     public static boolean isListOfValues(String key) {
-        for (Setting<?> setting : ALL) {
-            String pattern = setting.pattern();
-            if (pattern.endsWith(".#")
-                    && Setting.fits(Setting.split(pattern.substring(0, pattern.length() - 2)), Setting.split(key))) {
+        List<String> parts = Setting.split(key);
+        for (List<String> pattern : PATTERNS) {
+            if (pattern.size() == parts.size() + 1
+                    && pattern.get(parts.size()).equals("#")
+                    && Setting.fits(pattern.subList(0, parts.size()), parts)) {
                 return true;
             }
         }
@@ -46,8 +51,7 @@ public final class Settings {
      */
     public static List<String> below(List<String> key) {
         List<String> next = new ArrayList<>();
-        for (Setting<?> setting : ALL) {
-            List<String> pattern = Setting.split(setting.pattern());
+        for (List<String> pattern : PATTERNS) {
             if (pattern.size() > key.size() && Setting.fits(pattern.subList(0, key.size()), key)) {
                 String part = pattern.get(key.size());
                 String shown = part.equals("*") ? "<name>" : part.equals("#") ? "0" : part;

@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.base.host;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -28,7 +26,8 @@ public final class MountedDirectories {
      */
     public static List<String> words(Path file, int number) throws IOException {
         // Decode without errors: comments in /etc/fstab may have any character set.
-        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+        return WholeFile.SETTINGS
+                .utf8(file)
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.startsWith("#"))
@@ -45,9 +44,7 @@ public final class MountedDirectories {
     public static String source(Path mounts, Path path) throws IOException {
         String found = "";
         int longest = 0;
-        for (String line : new String(Files.readAllBytes(mounts), StandardCharsets.UTF_8)
-                .lines()
-                .toList()) {
+        for (String line : WholeFile.SETTINGS.utf8(mounts).lines().toList()) {
             String point = asPrefix(word(line, MOUNTED_POINT));
             if (point.length() >= longest && (path + "/").startsWith(point)) {
                 longest = point.length();

@@ -90,7 +90,8 @@ public record OwnFile(Path path, int owner, int group, int mode) {
      */
     public static int caller() {
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
+            for (String line :
+                    WholeFile.SMALL.utf8(Path.of("/proc/self/status")).lines().toList()) {
                 if (line.startsWith("Uid:")) {
                     int start = line.indexOf('\t', 5) + 1;
                     return Integer.parseInt(line.substring(start, line.indexOf('\t', start)));

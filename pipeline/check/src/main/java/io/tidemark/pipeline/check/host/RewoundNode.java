@@ -1,10 +1,9 @@
 package io.tidemark.pipeline.check.host;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.RewindAdvice;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -36,8 +35,7 @@ final class RewoundNode {
 
     private static boolean isOfRewind(Path label) {
         try {
-            return REWOUND.matcher(Files.readString(label, StandardCharsets.ISO_8859_1))
-                    .find();
+            return REWOUND.matcher(WholeFile.SMALL.text(label)).find();
         } catch (IOException none) {
             return false;
         }

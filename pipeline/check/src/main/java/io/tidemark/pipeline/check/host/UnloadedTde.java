@@ -14,6 +14,7 @@ import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
@@ -148,7 +149,7 @@ final class UnloadedTde {
         Map<String, byte[]> contents = new HashMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(pgTde, "*_keys")) {
             for (Path file : files) {
-                contents.put(file.getFileName().toString(), Files.readAllBytes(file));
+                contents.put(file.getFileName().toString(), WholeFile.KEYS.bytes(file));
             }
         } catch (NoSuchFileException | NotDirectoryException without) {
             return TdeFiles.none();

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
@@ -15,8 +16,6 @@ import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Fails if a repository has another timeline under the number of the one that the data directory is on. It needs no refused segment for that. */
@@ -31,8 +30,7 @@ public record TimelineProbe(CheckedRepository checked, Path dataDirectory) imple
             system = new SystemIdentifier(control.systemIdentifier());
             // Right after a promotion, the last checkpoint is still one of the earlier timeline.
             timeline = TimelineId.of(Math.max(control.timeline().number(), control.minRecoveryTimeline()));
-            own = Files.readString(
-                    dataDirectory.resolve("pg_wal/" + timeline + ".history"), StandardCharsets.ISO_8859_1);
+            own = WholeFile.SMALL.text(dataDirectory.resolve("pg_wal/" + timeline + ".history"));
             if (TimelineHistory.parse(timeline, own).ancestors().isEmpty()) {
                 return;
             }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ final class ProcessMemory {
         if (!Files.isReadable(STATUS)) {
             return null;
         }
-        Matcher resident = RESIDENT.matcher(Files.readString(STATUS));
+        Matcher resident = RESIDENT.matcher(WholeFile.SMALL.utf8(STATUS));
         return resident.find() ? Long.parseLong(resident.group(1)) * 1024 : null;
     }
 }

@@ -3,9 +3,9 @@ package io.tidemark.pipeline.daemon.notify;
 import io.tidemark.pipeline.base.config.NotifyRules;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -62,7 +62,7 @@ public final class Destinations {
 
     static String host() {
         try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+            return WholeFile.SMALL.utf8(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException unknown) {
             return "an unknown host";
         }

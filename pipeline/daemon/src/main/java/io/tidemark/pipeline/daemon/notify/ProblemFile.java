@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventLog;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.repository.stage.SmallFile;
@@ -32,7 +33,11 @@ final class ProblemFile {
 
     List<Problem> read() {
         try {
-            return Files.readAllLines(file).stream().map(ProblemFile::problem).toList();
+            return WholeFile.SETTINGS
+                    .utf8(file)
+                    .lines()
+                    .map(ProblemFile::problem)
+                    .toList();
         } catch (NoSuchFileException none) {
             return List.of();
         } catch (IOException | IllegalArgumentException e) {

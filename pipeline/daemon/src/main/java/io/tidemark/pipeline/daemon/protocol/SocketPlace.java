@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.protocol;
 import io.tidemark.pipeline.base.config.HostFiles;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -133,7 +134,10 @@ public record SocketPlace(Path directory) {
     /** Returns the number of the effective user. */
     static int uid() {
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
+            for (String line : WholeFile.SETTINGS
+                    .text(Path.of("/proc/self/status"))
+                    .lines()
+                    .toList()) {
                 if (line.startsWith("Uid:")) {
                     return Integer.parseInt(line.split("\t", -1)[2]);
                 }
@@ -150,7 +154,7 @@ public record SocketPlace(Path directory) {
      */
     private static @Nullable Path home(int uid) {
         try {
-            for (String line : Files.readAllLines(USERS, StandardCharsets.UTF_8)) {
+            for (String line : WholeFile.SETTINGS.utf8(USERS).lines().toList()) {
                 String[] fields = line.split(":", -1);
                 if (fields.length > 5 && fields[2].equals(Integer.toString(uid)) && fields[5].startsWith("/")) {
                     return path(fields[5]);

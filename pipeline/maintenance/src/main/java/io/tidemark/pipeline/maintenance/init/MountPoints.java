@@ -3,8 +3,8 @@ package io.tidemark.pipeline.maintenance.init;
 import io.tidemark.pipeline.base.config.HostFiles;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.host.MountedDirectories;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,9 +110,7 @@ public final class MountPoints {
     private static List<String> lines(Path file) {
         try {
             // Decode without errors: comments may have any character set.
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
+            return WholeFile.SETTINGS.utf8(file).lines().toList();
         } catch (IOException unreadable) {
             return List.of();
         }

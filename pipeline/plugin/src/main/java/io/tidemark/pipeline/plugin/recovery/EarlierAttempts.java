@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ public record EarlierAttempts(Path data, Path tablespaces, String cluster) {
         Path mark = directory.resolve(MARK);
         return !cluster.isEmpty()
                 && Files.isRegularFile(mark)
-                && Files.readString(mark).equals(cluster);
+                && WholeFile.SMALL.utf8(mark).equals(cluster);
     }
 
     /** The mark goes last, so that the next attempt completes this if it is interrupted. */

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -35,7 +36,7 @@ final class TextLines {
             if (Files.size(file) > MOST_BYTES) {
                 throw new UsageError(what + " " + file + " is longer than " + MOST_BYTES + " bytes");
             }
-            bytes = Files.readAllBytes(file);
+            bytes = WholeFile.SMALL.bytes(file);
         } catch (NoSuchFileException e) {
             throw new UsageError(what + " " + file + " does not exist", e);
         } catch (AccessDeniedException e) {

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.postgres.pgwal;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,8 @@ public enum ArchiverProcess {
                 return UNKNOWN;
             }
             List<String> titles = Pattern.compile("\\s+")
-                    .splitAsStream(Files.readString(processes.resolve(pid + "/task/" + pid + "/children"))
+                    .splitAsStream(WholeFile.SETTINGS
+                            .utf8(processes.resolve(pid + "/task/" + pid + "/children"))
                             .strip())
                     .filter(child -> !child.isEmpty())
                     .map(child -> title(processes.resolve(child)))
@@ -48,7 +49,8 @@ public enum ArchiverProcess {
 
     private static String title(Path process) {
         try {
-            return Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1)
+            return WholeFile.SETTINGS
+                    .text(process.resolve("cmdline"))
                     .replace('\0', ' ')
                     .strip();
         } catch (IOException ended) {

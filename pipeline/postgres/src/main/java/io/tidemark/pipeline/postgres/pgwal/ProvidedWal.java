@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.postgres.pgwal;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,10 @@ public final class ProvidedWal {
     public static boolean has(Path dataDirectory, WalFileName file) {
         try {
             return Files.isRegularFile(dataDirectory.resolve("pg_wal").resolve(file.toString()))
-                    && Files.readAllLines(dataDirectory.resolve(FILE), StandardCharsets.ISO_8859_1)
+                    && WholeFile.LIST
+                            .text(dataDirectory.resolve(FILE))
+                            .lines()
+                            .toList()
                             .contains(file.toString());
         } catch (IOException noList) {
             return false;

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.postgres.pgwal;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ReplicationSlot;
 import java.io.IOException;
@@ -78,7 +79,7 @@ public final class SlotFiles {
     }
 
     private static ByteBuffer state(Path file) throws IOException {
-        ByteBuffer state = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
+        ByteBuffer state = ByteBuffer.wrap(WholeFile.SMALL.bytes(file)).order(ByteOrder.nativeOrder());
         if (state.limit() < RESTART_LSN + Long.BYTES || state.getInt(0) != MAGIC) {
             throw new IOException(file + " is not the state of a replication slot");
         }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.postgres.startup;
 
 import io.tidemark.pipeline.base.config.StrayCharacter;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -87,7 +88,7 @@ public final class ServerConfiguration {
     public static Map<String, String> ofCommandLine(Path dataDirectory) throws IOException {
         Path options = dataDirectory.resolve("postmaster.opts");
         Map<String, String> given = new HashMap<>();
-        OPTION.matcher(Files.isReadable(options) ? Files.readString(options, StandardCharsets.ISO_8859_1) : "")
+        OPTION.matcher(Files.isReadable(options) ? WholeFile.SMALL.text(options) : "")
                 .results()
                 .forEach(option -> given.put(option.group(1).replace('-', '_'), option.group(2)));
         return given;
@@ -105,7 +106,7 @@ public final class ServerConfiguration {
         if (!Files.isReadable(file) || Files.size(file) >= MOST_BYTES) {
             return;
         }
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        String text = WholeFile.SMALL.text(file);
         if (text.startsWith(BYTE_ORDER_MARK)) {
             text = text.substring(BYTE_ORDER_MARK.length());
             faults.add(new Fault(

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.repository.filling;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -82,9 +82,7 @@ public record DirectoryUsers(Path dataDirectory) {
 
     private static String text(Path file) {
         try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                    .replace('\0', ' ')
-                    .strip();
+            return WholeFile.SETTINGS.utf8(file).replace('\0', ' ').strip();
         } catch (IOException endedOrHidden) {
             return "";
         }

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.stage.DurableFile;
 import java.io.BufferedOutputStream;
@@ -13,7 +14,6 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -251,7 +251,7 @@ public record FillingDirectory(Path dataDirectory) {
 
     public FillingRecord record() throws IOException {
         try {
-            return FillingRecord.read(Files.readAllBytes(recordFile()));
+            return FillingRecord.read(WholeFile.LIST.bytes(recordFile()));
         } catch (IllegalArgumentException damaged) {
             throw new IntegrityFailed(
                     "'" + recordFile() + "' is damaged, or of a later version: " + damaged.getMessage(), damaged);
@@ -267,12 +267,12 @@ public record FillingDirectory(Path dataDirectory) {
     }
 
     public byte[] encryptedKeys() throws IOException {
-        return Files.readAllBytes(path().resolve(KEYS));
+        return WholeFile.LIST.bytes(path().resolve(KEYS));
     }
 
     public FillingTrouble trouble() throws IOException {
         try {
-            return FillingTrouble.read(Files.readAllBytes(path().resolve(TROUBLE)));
+            return FillingTrouble.read(WholeFile.LIST.bytes(path().resolve(TROUBLE)));
         } catch (NoSuchFileException | IllegalArgumentException unknown) {
             return FillingTrouble.NONE;
         }
@@ -291,8 +291,7 @@ public record FillingDirectory(Path dataDirectory) {
                 if (free != null) {
                     return OptionalLong.empty();
                 }
-                String number = Files.readString(path().resolve(LOCK), StandardCharsets.US_ASCII)
-                        .strip();
+                String number = WholeFile.LIST.text(path().resolve(LOCK)).strip();
                 return OptionalLong.of(number.matches("[0-9]{1,10}") ? Long.parseLong(number) : 0);
             } catch (NoSuchFileException never) {
                 return OptionalLong.empty();

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.repository.filling;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +67,8 @@ final class FillingStall {
 
     private static boolean isStopped(ProcessHandle process) {
         try {
-            return Files.readString(Path.of("/proc/" + process.pid() + "/status"), StandardCharsets.ISO_8859_1)
+            return WholeFile.SMALL
+                    .text(Path.of("/proc/" + process.pid() + "/status"))
                     .contains("\nState:\tT");
         } catch (IOException ended) {
             return false;

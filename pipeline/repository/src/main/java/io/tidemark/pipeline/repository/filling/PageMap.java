@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.repository.filling;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -76,7 +77,8 @@ public record PageMap(int pageBytes, List<Deferred> files) {
     }
 
     static PageMap read(Path directory) throws IOException {
-        List<String> lines = Files.readAllLines(directory.resolve(LIST), StandardCharsets.US_ASCII);
+        List<String> lines =
+                WholeFile.LIST.text(directory.resolve(LIST)).lines().toList();
         if (lines.isEmpty() || !lines.get(0).matches(HEADER + " [0-9a-f]+ [0-9]{1,5} " + (lines.size() - 1))) {
             throw new IOException("'" + directory.resolve(LIST) + "' is damaged, or of another version");
         }

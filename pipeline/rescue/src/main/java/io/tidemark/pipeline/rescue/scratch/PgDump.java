@@ -7,6 +7,7 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public record PgDump(Path program, ScratchServer server, String database, Server
         Path file = server.place().root().resolve("schema.sql");
         Files.deleteIfExists(file);
         append(List.of(part), relations, file);
-        return DumpedSchema.parse(encoding.decode(Files.readAllBytes(file)));
+        return DumpedSchema.parse(encoding.decode(WholeFile.LIST.bytes(file)));
     }
 
     /** @param relations with their schemas, both always in double quotes */

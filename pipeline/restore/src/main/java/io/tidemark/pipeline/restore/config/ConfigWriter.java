@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.config;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import java.io.IOException;
@@ -54,7 +55,7 @@ record ConfigWriter(Path root, Path base) {
     private static boolean isThere(Member file) throws IOException {
         return Files.isRegularFile(file.path(), LinkOption.NOFOLLOW_LINKS)
                 && Files.size(file.path()) == file.text().length()
-                && Files.readString(file.path(), StandardCharsets.ISO_8859_1).equals(file.text());
+                && WholeFile.SETTINGS.text(file.path()).equals(file.text());
     }
 
     void makeDirectory(Path directory) throws IOException {

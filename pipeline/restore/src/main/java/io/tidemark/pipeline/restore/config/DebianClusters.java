@@ -2,12 +2,12 @@ package io.tidemark.pipeline.restore.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -106,7 +106,7 @@ public record DebianClusters(Path root) {
 
     private static boolean isFor(Path configuration, Path data) {
         try {
-            String text = Files.readString(configuration, StandardCharsets.ISO_8859_1);
+            String text = WholeFile.SETTINGS.text(configuration);
             Path named = AutoConf.line("data_directory", List.of(text))
                     .map(AutoConf::value)
                     .map(Path::of)

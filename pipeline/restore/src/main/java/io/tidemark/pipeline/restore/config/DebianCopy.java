@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.config;
 
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
@@ -9,7 +10,6 @@ import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,9 +78,7 @@ record DebianCopy(Path cluster, int port) {
             return note + ", and does not start at boot: " + start + " says manual";
         }
         files.remove(start);
-        boolean isAuto = Files.readString(start, StandardCharsets.ISO_8859_1)
-                .lines()
-                .anyMatch(line -> line.matches("\\s*auto\\s*(#.*)?"));
+        boolean isAuto = WholeFile.SMALL.text(start).lines().anyMatch(line -> line.matches("\\s*auto\\s*(#.*)?"));
         return isAuto ? note + ", and " + start + " starts it at boot: write manual there to prevent that" : note;
     }
 }

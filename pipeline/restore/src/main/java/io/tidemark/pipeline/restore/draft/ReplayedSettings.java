@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.keys.tde.replay.KeyChanges;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.StandbySettings;
@@ -32,7 +33,6 @@ import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,8 @@ public final class ReplayedSettings {
             for (Path cluster : clusters) {
                 Path file = cluster.resolve(PgControl.PATH);
                 try {
-                    all = all.or(PgControl.standbySettings(ByteBuffer.wrap(Files.readAllBytes(file)), file.toString()));
+                    all = all.or(
+                            PgControl.standbySettings(ByteBuffer.wrap(WholeFile.SMALL.bytes(file)), file.toString()));
                 } catch (IOException | TidemarkException e) {
                     // the cluster is half restored or damaged: only the archived WAL counts
                 }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
 import com.google.gson.JsonObject;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;
@@ -48,7 +49,7 @@ public record RestoreMarker(BackupLabel label, String directory, Instant started
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > MAX_BYTES) {
                 return Optional.empty();
             }
-            JsonFields fields = JsonFields.parse("marker", ByteBuffer.wrap(Files.readAllBytes(file)));
+            JsonFields fields = JsonFields.parse("marker", ByteBuffer.wrap(WholeFile.SMALL.bytes(file)));
             return Optional.of(new RestoreMarker(
                     new BackupLabel(fields.text("label")),
                     fields.text("directory"),

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
 import io.tidemark.crypto.tde.keys.KeyRing;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class RestoredKeyFiles {
      */
     private void complete(FilePath ring, byte[] records) throws IOException {
         Path file = ring.under(dataDirectory);
-        byte[] found = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.readAllBytes(file) : new byte[0];
+        byte[] found = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? WholeFile.KEYS.bytes(file) : new byte[0];
         int whole = KeyRing.wholeBytes(found.length);
         if (whole == found.length && records.length == 0) {
             Arrays.fill(found, (byte) 0);

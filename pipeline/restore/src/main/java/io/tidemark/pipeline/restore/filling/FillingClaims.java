@@ -14,6 +14,7 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.expire.Claims;
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -22,7 +23,6 @@ import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ public record FillingClaims(
 
     private static String host() {
         try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+            return WholeFile.SMALL.utf8(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException unknown) {
             return "unknown";
         }

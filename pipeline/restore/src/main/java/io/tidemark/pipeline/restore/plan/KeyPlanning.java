@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.keys.tde.CaptureReader;
 import io.tidemark.pipeline.keys.tde.OpenPgTde;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
@@ -39,7 +40,6 @@ import io.tidemark.pipeline.restore.tde.LackingKeys;
 import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -226,7 +226,7 @@ final class KeyPlanning {
     private Mono<byte[]> presentRing(Path file) {
         return destination.onto() != Destination.Onto.STOPPED_CLUSTER
                 ? Mono.empty()
-                : Mono.fromCallable(() -> Files.isRegularFile(file) ? Files.readAllBytes(file) : null)
+                : Mono.fromCallable(() -> Files.isRegularFile(file) ? WholeFile.KEYS.bytes(file) : null)
                         .subscribeOn(sources.files());
     }
 
@@ -317,7 +317,7 @@ final class KeyPlanning {
                     : List.of();
             for (FilePath file : List.of(RestoredPaths.CONF, RestoredPaths.AUTO_CONF)) {
                 if (!clusters.isEmpty() && Files.isRegularFile(file.under(clusters.get(0)))) {
-                    texts.add(Files.readString(file.under(clusters.get(0)), StandardCharsets.ISO_8859_1));
+                    texts.add(WholeFile.SETTINGS.text(file.under(clusters.get(0))));
                 }
             }
             return texts;

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class LaterSettings {
         if (!Files.isReadable(file)) {
             return Optional.empty();
         }
-        String now = Files.readString(file, StandardCharsets.ISO_8859_1);
+        String now = WholeFile.SETTINGS.text(file);
         List<String> replaced = new ArrayList<>(ofBackup);
         int last = replaced.size() - 1;
         String then = last >= 0 && replaced.get(last).contains(AUTO_CONF_HEADING) ? replaced.remove(last) : "";

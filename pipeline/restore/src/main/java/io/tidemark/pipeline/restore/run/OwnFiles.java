@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.run;
 
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;
@@ -36,7 +37,6 @@ import java.util.Set;
  * files that tell archive-get what to do, and {@code backup_label} and {@code tablespace_map}, which are part of the manifest.
  */
 final class OwnFiles {
-    private static final int MAX_CONF_BYTES = 16 << 20;
 
     /** An operator sets these, besides the settings of the plan. */
     private static final Set<String> OF_OPERATOR = Set.of(
@@ -179,9 +179,7 @@ final class OwnFiles {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             return new byte[0];
         }
-        if (Files.size(file) > MAX_CONF_BYTES) {
-            throw new IOException("'" + file + "' has " + Files.size(file) + " bytes, which no configuration file has");
-        }
-        return Files.readAllBytes(file);
+
+        return WholeFile.SETTINGS.bytes(file);
     }
 }

@@ -4,11 +4,11 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.ShellLine;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public record RestoredServer(Path dataDirectory, String autoConf) {
     public static RestoredServer in(Path dataDirectory) {
         Path file = dataDirectory.resolve("postgresql.auto.conf");
         try {
-            return new RestoredServer(dataDirectory, new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            return new RestoredServer(dataDirectory, WholeFile.SETTINGS.utf8(file));
         } catch (NoSuchFileException none) {
             return new RestoredServer(dataDirectory, "");
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.repository.stage.DurableFile;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -114,6 +115,6 @@ public final class FillingSettings {
     }
 
     private static String read(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
+        return WholeFile.SETTINGS.text(file);
     }
 }

@@ -8,11 +8,11 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
@@ -148,8 +148,7 @@ public final class RecoveryWatch {
 
     private Optional<MatchResult> lastLine(TimelineId timeline) {
         try {
-            String history = Files.readString(
-                    plan.directory().resolve("pg_wal/" + timeline + ".history"), StandardCharsets.ISO_8859_1);
+            String history = WholeFile.SMALL.text(plan.directory().resolve("pg_wal/" + timeline + ".history"));
             return HISTORY_LINE.matcher(history).results().reduce((earlier, later) -> later);
         } catch (IOException none) {
             return Optional.empty();

@@ -3,11 +3,11 @@ package io.tidemark.pipeline.restore.start;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,7 +81,7 @@ public record StartCommand(Path clusters) {
             for (Path cluster : RenamedCluster.clustersAt(data)) {
                 Path options = cluster.resolve("postmaster.opts");
                 if (Files.isRegularFile(options) && Files.size(options) < MAX_OPTIONS_BYTES) {
-                    Matcher found = CONFIG_FILE.matcher(Files.readString(options, StandardCharsets.ISO_8859_1));
+                    Matcher found = CONFIG_FILE.matcher(WholeFile.SMALL.text(options));
                     if (found.find()) {
                         return Optional.of(found.group(1));
                     }

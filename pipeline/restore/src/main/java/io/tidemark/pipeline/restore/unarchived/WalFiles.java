@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.wal.WalCipher;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.keys.tde.UnwrittenPages;
 import io.tidemark.pipeline.postgres.wal.SegmentCheck;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
@@ -26,7 +27,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -286,8 +286,7 @@ public final class WalFiles {
             return null;
         }
         try {
-            TimelineHistory history =
-                    TimelineHistory.parse(timeline, Files.readString(file, StandardCharsets.ISO_8859_1));
+            TimelineHistory history = TimelineHistory.parse(timeline, WholeFile.SMALL.text(file));
             return history.ancestors().isEmpty()
                     ? null
                     : new StoredHistory(history, Files.getLastModifiedTime(file).toInstant());

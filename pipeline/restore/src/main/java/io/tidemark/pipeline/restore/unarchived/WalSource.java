@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.unarchived;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
@@ -12,7 +13,6 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,7 +153,7 @@ public record WalSource(Path directory, @Nullable Path cluster, Age age) {
         if (!Files.isRegularFile(RestoredPaths.AUTO_CONF.under(cluster))) {
             return false;
         }
-        String settings = Files.readString(RestoredPaths.AUTO_CONF.under(cluster), StandardCharsets.ISO_8859_1);
+        String settings = WholeFile.SETTINGS.text(RestoredPaths.AUTO_CONF.under(cluster));
         try {
             return RecoverySettings.keepsFromArchiving(settings)
                     && RestoredTablespaces.read(cluster)

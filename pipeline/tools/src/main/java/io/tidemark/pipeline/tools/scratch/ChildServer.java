@@ -1,13 +1,12 @@
 package io.tidemark.pipeline.tools.scratch;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -111,8 +110,7 @@ public final class ChildServer {
     /** Returns the end of the server's output. */
     public String lastLog() {
         try {
-            String all = Files.readString(log, StandardCharsets.UTF_8);
-            return all.substring(Math.max(0, all.length() - LOG_CHARACTERS));
+            return WholeFile.endOf(log, LOG_CHARACTERS);
         } catch (IOException e) {
             return "nothing: " + e;
         }

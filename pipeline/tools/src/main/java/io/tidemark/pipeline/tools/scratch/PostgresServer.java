@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.tools.scratch;
 
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -226,8 +227,7 @@ public final class PostgresServer implements AutoCloseable {
     /** Returns the end of the server's log. */
     public String lastLog() {
         try {
-            String all = Files.readString(log, StandardCharsets.UTF_8);
-            return all.substring(Math.max(0, all.length() - 8_000));
+            return WholeFile.endOf(log, 8_000);
         } catch (IOException e) {
             return "(no log at " + log + ": " + e.getMessage() + ")";
         }

@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.tools.scratch;
 
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -63,7 +62,8 @@ public final class ProcessTree {
     private static boolean runs(ProcessHandle process) {
         try {
             return process.isAlive()
-                    && !Files.readString(Path.of("/proc/" + process.pid() + "/status"), StandardCharsets.ISO_8859_1)
+                    && !WholeFile.SMALL
+                            .text(Path.of("/proc/" + process.pid() + "/status"))
                             .contains("\nState:\tZ");
         } catch (IOException gone) {
             return false;

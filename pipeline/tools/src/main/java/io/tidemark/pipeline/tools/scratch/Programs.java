@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.tools.scratch;
 
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -213,9 +213,7 @@ public final class Programs {
 
     private static String read(Path file) {
         try {
-            byte[] all = Files.readAllBytes(file);
-            int from = Math.max(0, all.length - KEPT_BYTES);
-            return new String(all, from, all.length - from, StandardCharsets.UTF_8);
+            return WholeFile.endOf(file, KEPT_BYTES);
         } catch (IOException e) {
             throw new PostgresFailed("cannot read " + file, e);
         }

@@ -32,6 +32,9 @@ public interface SettingValues {
 
     Set<String> keys();
 
+    /** Returns the keys that begin like this, in the order in which they are written. */
+    List<String> keysFrom(String beginning);
+
     SortedSet<String> clusters();
 
     SortedSet<String> repositories();
@@ -70,11 +73,9 @@ public interface SettingValues {
     default <T> Map<String, T> below(Setting<T> setting, String... names) {
         String group = setting.key(with(names, ""));
         Map<String, T> found = new LinkedHashMap<>();
-        for (String key : keys()) {
-            if (key.startsWith(group)) {
-                String name = key.substring(group.length());
-                value(setting, with(names, name)).ifPresent(value -> found.put(name, value));
-            }
+        for (String key : keysFrom(group)) {
+            String name = key.substring(group.length());
+            value(setting, with(names, name)).ifPresent(value -> found.put(name, value));
         }
         return found;
     }

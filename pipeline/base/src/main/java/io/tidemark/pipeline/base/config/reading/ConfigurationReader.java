@@ -9,6 +9,7 @@ import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.declaration.SettingType;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.OwnFile;
+import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -74,6 +75,9 @@ public final class ConfigurationReader {
         reader.readEnvironment(environment);
         reader.readOptions(set);
         GivenValues values = new GivenValues(reader.given, reader.faults);
+        if (reader.faults.areTooMany()) {
+            throw reader.faults.exception();
+        }
         Configuration configuration = Configuration.read(values);
         if (!reader.faults.isEmpty()) {
             throw reader.faults.exception();
@@ -116,7 +120,7 @@ public final class ConfigurationReader {
             if (Files.size(file) > MOST_BYTES) {
                 throw new UsageError("configuration file " + file + " is longer than " + MOST_BYTES + " bytes");
             }
-            String text = decode(file, Files.readAllBytes(file));
+            String text = decode(file, WholeFile.SMALL.bytes(file));
             boolean marked = text.startsWith("\ufeff");
             return new EffectiveConfiguration.Text(file.toString(), marked ? text.substring(1) : text);
         } catch (NoSuchFileException e) {

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.base.config.reading;
 
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
-import io.tidemark.pipeline.base.config.KeyLikeText;
 import io.tidemark.pipeline.base.config.SettingOrigin;
 import io.tidemark.pipeline.base.config.Settings;
 import io.tidemark.pipeline.base.config.StrayCharacter;
@@ -9,15 +8,20 @@ import io.tidemark.pipeline.base.config.declaration.Names;
 import io.tidemark.pipeline.base.config.declaration.Setting;
 import io.tidemark.pipeline.base.config.declaration.SettingText;
 import io.tidemark.pipeline.base.config.declaration.SettingValues;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The values that were written, each checked by the declaration of its setting. It notes which ones are asked for. */
 final class GivenValues implements SettingValues {
@@ -30,6 +34,9 @@ final class GivenValues implements SettingValues {
     private final SortedSet<String> providers = new TreeSet<>();
     private int recipients;
 
+    /** The position of each key in {@link #values}. It finds the keys of a group without a look at all others. */
+    private final NavigableMap<String, Integer> positions = new TreeMap<>();
+
     /** @param given in order; a later value replaces an earlier one of the same key */
     GivenValues(List<Given> given, Faults faults) {
         this.faults = faults;
@@ -41,12 +48,14 @@ final class GivenValues implements SettingValues {
                 values.put(one.key(), one);
             }
         }
+        values.keySet().forEach(key -> positions.put(key, positions.size()));
         values.values().forEach(this::check);
     }
 
     /** A single value may be given where a list belongs. A variable or {@code --set} can hold several, separated by commas. */
     private void list(Given whole) {
-        values.keySet().removeIf(key -> key.startsWith(whole.key() + "."));
+        String items = whole.key() + ".";
+        values.keySet().removeIf(key -> key.startsWith(items));
         int number = 0;
         for (String item : SettingText.split(whole.text(), ',')) {
             String key = whole.key() + "." + number++;
@@ -69,12 +78,12 @@ final class GivenValues implements SettingValues {
             checkValue(one, setting.get());
         } else if (Settings.isGroup(key)) {
             if (one.isValue()) {
-                faults.add(one.origin(), UnknownSetting.describeGroup(one, key));
+                faults.add(one.origin(), () -> UnknownSetting.describeGroup(one, key));
             } else {
                 declare(key);
             }
         } else {
-            faults.add(one.origin(), UnknownSetting.describe(one.key(), key));
+            faults.add(one.origin(), () -> UnknownSetting.describe(one.key(), key));
         }
     }
 
@@ -127,7 +136,7 @@ final class GivenValues implements SettingValues {
                 && KeyLikeText.hidden(one.text()).equals(one.text());
         faults.add(
                 one.origin(),
-                one.key() + ": expected " + setting.type().expected()
+                () -> one.key() + ": expected " + setting.type().expected()
                         + (shown
                                 ? ", not \"" + one.text() + "\""
                                         + setting.type().advice(one.text())
@@ -183,12 +192,21 @@ final class GivenValues implements SettingValues {
 
     /** Returns the place where the key, or anything below it, is mentioned first. */
     private SettingOrigin originOf(String group) {
-        for (Given one : values.values()) {
-            if (one.key().equals(group) || one.key().startsWith(group + ".")) {
-                return one.origin();
-            }
-        }
-        return SettingOrigin.BY_DEFAULT;
+        return Stream.concat(
+                        Stream.of(group).filter(positions::containsKey),
+                        keysFrom(group + ".").stream().limit(1))
+                .min(Comparator.comparing(positions::get))
+                .map(values::get)
+                .map(Given::origin)
+                .orElse(SettingOrigin.BY_DEFAULT);
+    }
+
+    @Override
+    public List<String> keysFrom(String beginning) {
+        return positions.subMap(beginning, beginning + Character.MAX_VALUE).entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     @Override
