@@ -112,7 +112,7 @@ final class ContainersTest {
         host.succeed(shell
                 + Instructions.block(PAGE, "=ROOT")
                         .replace("=ROOT", "=" + Instructions.printed(sheet, "(?<=root: )\\w+")));
-        host.succeed("grep -q PRIVATE compose/recovery.key && " + psql + TestHost.quoted(TABLE));
+        host.succeed("grep -q PRIVATE /dev/shm/recovery.key && " + psql + TestHost.quoted(TABLE));
         host.awaitSuccess("docker logs compose_tidemark_1 2>&1 | grep TM-SCH-002");
         host.succeed(shell + Instructions.block(PAGE, "tidemark check"));
         host.succeed(psql + "'INSERT INTO ship VALUES (1001)'");

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -28,8 +29,10 @@ import java.util.regex.Pattern;
  */
 final class ManualHost implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(10);
-    private static final Pattern OUR_PLACES = Pattern.compile("(?<![\\w./])/(etc|var|backup|srv|run)\\b");
+    private static final Pattern OUR_PLACES = Pattern.compile("(?<![\\w./])/(etc|var|backup|srv|run|dev/shm)\\b");
     private static final Pattern PORT_OF_A_COPY = Pattern.compile("(?<=(?:-p|--port) )543[34]\\b");
+    private static final Pattern ENDS_WITH = Pattern.compile("ends with ([0-9]+)");
+
     static final String DATA = "/var/lib/postgresql/17/main";
 
     /** Where the configuration of PostgreSQL is. */
@@ -65,10 +68,11 @@ final class ManualHost implements AutoCloseable {
         this.root = scratch.readable(environment.nextName());
         this.launcher = environment.product().launcher();
         String name = root.getFileName() + "/";
-        for (String directory : List.of("etc", "var", "var/lib", "var/run", "bin", "backup", "outputs")) {
+        for (String directory : List.of("etc", "var", "var/lib", "var/run", "bin", "backup", "outputs", "dev")) {
             scratch.readable(name + directory);
         }
-        for (String directory : List.of("etc/postgresql", "var/lib/postgresql", "var/run/postgresql", "srv", "run")) {
+        for (String directory :
+                List.of("etc/postgresql", "var/lib/postgresql", "var/run/postgresql", "srv", "run", "dev/shm")) {
             scratch.given(name + directory);
         }
         Path postgres = PostgresClients.programs();
@@ -156,7 +160,7 @@ final class ManualHost implements AutoCloseable {
         isNew = true;
         run("pg_ctl stop -D " + DATA);
         run("tidemark daemon stop");
-        run("mkdir /run/safe && mv /etc/tidemark/recovery.key* /run/safe");
+        run("mkdir /run/safe && mv /dev/shm/recovery.key* /run/safe");
         run("rm -r /var/lib/postgresql/17/* /etc/tidemark/* /etc/postgresql/*"
                 .replace(" /etc/postgresql/*", layout == Layout.DEBIAN ? " /etc/postgresql/17" : ""));
         if (layout == Layout.DEBIAN) {
@@ -185,6 +189,12 @@ final class ManualHost implements AutoCloseable {
             String text =
                     command.replace("-o postgres", "-o " + scratch.account().uid());
             return Optional.of(succeed(text, asCaller.run(List.of("sh", "-c", place(text)), root, LIMIT)));
+        }
+        Matcher ends = ENDS_WITH.matcher(comment);
+        if (ends.lookingAt()) {
+            Programs.Outcome outcome = attempt(command, Map.of());
+            assertThat(outcome.exit()).as(command + "\n" + outcome.said()).isEqualTo(Integer.parseInt(ends.group(1)));
+            return Optional.of(outcome);
         }
         if (layout == Layout.DEBIAN) {
             return Optional.of(run(command));

@@ -15,7 +15,6 @@ import io.tidemark.pipeline.base.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.keys.tde.KeyServerOfPgTde;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
 import io.tidemark.pipeline.repository.stage.NewFile;
@@ -215,6 +214,11 @@ public final class NewInstallation {
         set(BackupDefaults.CHANGES.key(), "summaries");
     }
 
+    /** Changes a setting of the cluster, unless {@code --set} has given it. */
+    public void setOfCluster(String name, String value) {
+        set("cluster." + cluster + "." + name, value);
+    }
+
     public RepositoryKeyPlace repositoryKey() {
         return repositoryKey;
     }
@@ -251,10 +255,8 @@ public final class NewInstallation {
             } else if (recovery instanceof RecoveryKeySource.MadeHere here) {
                 Path privateRecoveryKey = here.privateKey();
                 WritablePlace.makeDirectory(requireNonNull(privateRecoveryKey.getParent()));
-                Path made = await(new RecoveryKeyPair(site.random(), site.files()).make(privateRecoveryKey, null))
-                        .publicFile();
-                RecoveryKeyPlace.record(publicRecoveryKey(), privateRecoveryKey);
-                KeyFiles.createIfMissing(publicRecoveryKey(), Files.readAllBytes(made));
+                await(new RecoveryKeyPair(site.random(), site.files())
+                        .make(privateRecoveryKey, null, publicRecoveryKey()));
             }
         } catch (IOException e) {
             throw new StoreFailed("cannot write the keys beside " + file + ": " + SystemWords.of(e), e);
@@ -263,7 +265,7 @@ public final class NewInstallation {
 
     /** Writes the configuration, with the root that {@code init} has made. */
     public void write(String root) {
-        set("cluster." + cluster + ".root", root);
+        setOfCluster("root", root);
         NewFile.write(file, text().content());
     }
 }

@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
         description = "Makes a recovery key: FILE, the private key for your safe, and FILE.pub, the public key for the"
                 + " configuration. Overwrites nothing.",
         footer = {
-            "tidemark keys recovery-key --out /root/recovery.pem",
+            "tidemark keys recovery-key --out /dev/shm/recovery.key --public /etc/tidemark/recovery.key.pub",
             "tidemark keys recovery-key --out /root/recovery.pem --passphrase file:/root/passphrase"
         })
 final class KeysRecoveryKeyCommand implements Verb {
@@ -35,6 +35,14 @@ final class KeysRecoveryKeyCommand implements Verb {
             description = "The file for the private key, in PEM format.")
     @Nullable
     Path out;
+
+    @Option(
+            names = "--public",
+            paramLabel = "FILE",
+            description =
+                    "Also write the public key here, for the configuration. `check` then warns while the private key is on this host.")
+    @Nullable
+    Path configured;
 
     @Option(
             names = "--passphrase",
@@ -53,13 +61,16 @@ final class KeysRecoveryKeyCommand implements Verb {
             throw new UsageError("keys recovery-key needs --out FILE");
         }
         Path file = context.workingDirectory().resolve(given).normalize();
+        Path copy = configured == null
+                ? null
+                : context.workingDirectory().resolve(configured).normalize();
         // The passphrase may be in a file.
         print(
                 context.console().out(),
                 await(Mono.using(
                                 this::secret,
                                 secret -> new RecoveryKeyPair(context.site().random(), context.files())
-                                        .make(file, passphrase == null ? null : secret),
+                                        .make(file, passphrase == null ? null : secret, copy),
                                 secret -> Arrays.fill(secret, '\0'))
                         .subscribeOn(context.files())));
         return ExitCode.DONE;

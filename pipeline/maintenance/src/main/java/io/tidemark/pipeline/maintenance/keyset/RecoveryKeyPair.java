@@ -6,6 +6,8 @@ import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,9 +41,10 @@ public final class RecoveryKeyPair {
      * Generates a key and writes {@code file} and {@code file.pub} durably.
      *
      * @param passphrase encrypts the private half (PBES2); null for no encryption; lent: the caller wipes it
+     * @param configured where the configuration expects the public half; null if it gets no copy
      * @throws io.tidemark.pipeline.base.failure.UsageError if the passphrase has characters that are invisible on paper
      */
-    public Mono<Made> make(Path file, char @Nullable [] passphrase) {
+    public Mono<Made> make(Path file, char @Nullable [] passphrase, @Nullable Path configured) {
         return Mono.fromCallable(() -> {
                     if (passphrase != null) {
                         PaperPassphrase.require(passphrase);
@@ -49,13 +52,35 @@ public final class RecoveryKeyPair {
                     Path publicFile = Path.of(file + ".pub");
                     requireFree(file);
                     requireFree(publicFile);
+                    if (configured != null) {
+                        requireFree(configured);
+                    }
                     try (RecoveryPrivateKey key = RecoveryPrivateKey.generate(random)) {
                         writePrivate(file, key, passphrase);
-                        write(publicFile, key.publicKey().toPem().getBytes(StandardCharsets.US_ASCII), "rw-r--r--");
-                        return new Made(file, publicFile, key.publicKey());
+                        byte[] pem = key.publicKey().toPem().getBytes(StandardCharsets.US_ASCII);
+                        write(publicFile, pem, "rw-r--r--");
+                        if (configured != null) {
+                            configure(configured, pem, file);
+                        }
+                        return new Made(file, configured == null ? publicFile : configured, key.publicKey());
                     }
                 })
                 .subscribeOn(files);
+    }
+
+    /** The copy is written last and whole, because {@code setup} takes it for the sign that the key was made. It may be the pair's own file. */
+    private static void configure(Path configured, byte[] pem, Path privateKey) {
+        try {
+            RecoveryKeyPlace.record(configured, privateKey);
+            if (Files.notExists(configured)) {
+                SmallFile.createWhole(configured, pem, "rw-------");
+            }
+        } catch (IOException failure) {
+            throw new StoreFailed(
+                    "cannot write " + configured + ": " + SystemWords.of(failure),
+                    "copy " + privateKey + ".pub there",
+                    failure);
+        }
     }
 
     private void writePrivate(Path file, RecoveryPrivateKey key, char @Nullable [] passphrase) {

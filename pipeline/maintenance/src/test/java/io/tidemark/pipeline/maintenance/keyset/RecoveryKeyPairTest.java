@@ -8,6 +8,7 @@ import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class RecoveryKeyPairTest {
 
     @Test
     void make_withoutPassphrase_writesBothHalvesThePrivateOneForItsOwnerOnly() throws IOException {
-        RecoveryKeyPair.Made made = one(pair.make(directory.resolve("recovery.pem"), null));
+        RecoveryKeyPair.Made made = one(pair.make(directory.resolve("recovery.pem"), null, null));
 
         String text = Files.readString(made.privateFile());
         assertThat(text).startsWith("-----BEGIN PRIVATE KEY-----");
@@ -45,7 +46,7 @@ class RecoveryKeyPairTest {
     void make_withPassphrase_writesAnEncryptedPrivateHalf() throws IOException {
         char[] passphrase = "correct horse".toCharArray();
 
-        RecoveryKeyPair.Made made = one(pair.make(directory.resolve("recovery.pem"), passphrase));
+        RecoveryKeyPair.Made made = one(pair.make(directory.resolve("recovery.pem"), passphrase, null));
 
         String text = Files.readString(made.privateFile());
         assertThat(text).startsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----");
@@ -59,7 +60,7 @@ class RecoveryKeyPairTest {
     void make_withACharacterThatNobodySeesOnPaper_isRefusedBeforeAKeyIsMade() {
         for (String passphrase :
                 List.of("a\u00a0horse", "horse ", " horse", "ho\u200brse", "ho\trse", "\uFEFFhorse", "horse\r")) {
-            assertThatThrownBy(() -> one(pair.make(directory.resolve("recovery.pem"), passphrase.toCharArray())))
+            assertThatThrownBy(() -> one(pair.make(directory.resolve("recovery.pem"), passphrase.toCharArray(), null)))
                     .isInstanceOf(UsageError.class)
                     .hasMessageContaining("that is invisible on paper")
                     .hasMessageNotContaining("rse");
@@ -71,17 +72,31 @@ class RecoveryKeyPairTest {
     void make_whereEitherHalfExists_overwritesNothing() throws IOException {
         Path file = directory.resolve("recovery.pem");
         Files.writeString(file, "mine");
-        assertThatThrownBy(() -> one(pair.make(file, null))).isInstanceOf(RefusedForSafety.class);
+        assertThatThrownBy(() -> one(pair.make(file, null, null))).isInstanceOf(RefusedForSafety.class);
         assertThat(directory.resolve("recovery.pem.pub")).doesNotExist();
 
         Path other = directory.resolve("other.pem");
         Files.createSymbolicLink(directory.resolve("other.pem.pub"), directory.resolve("nowhere"));
-        assertThatThrownBy(() -> one(pair.make(other, null))).isInstanceOf(RefusedForSafety.class);
+        assertThatThrownBy(() -> one(pair.make(other, null, null))).isInstanceOf(RefusedForSafety.class);
         assertThat(other).doesNotExist();
         assertThat(Files.readString(file)).isEqualTo("mine");
     }
 
     private static String mode(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void publicHalfForTheConfiguration_knowsWhereThePrivateOneIs_andReplacesNoKey() {
+        Path configured = directory.resolve("configured.pub");
+        Path key = directory.resolve("recovery.pem");
+
+        one(pair.make(key, null, configured));
+
+        assertThat(configured).hasSameTextualContentAs(directory.resolve("recovery.pem.pub"));
+        assertThat(RecoveryKeyPlace.stillHere(configured)).contains(key);
+        assertThatThrownBy(() -> one(pair.make(directory.resolve("second.pem"), null, configured)))
+                .isInstanceOf(RefusedForSafety.class);
+        assertThat(directory.resolve("second.pem")).doesNotExist();
     }
 }

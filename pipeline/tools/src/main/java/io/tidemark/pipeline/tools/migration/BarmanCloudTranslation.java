@@ -2,6 +2,7 @@ package io.tidemark.pipeline.tools.migration;
 
 import io.tidemark.pipeline.base.failure.UsageError;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,15 +53,9 @@ final class BarmanCloudTranslation {
     private void servers(Map<String, List<BarmanCloudCall>> servers, List<ToolSetting> variables) {
         List<ToolSetting> urls =
                 servers.values().stream().map(calls -> calls.get(0).url()).toList();
-        if (urls.stream().map(BarmanCloudTranslation::place).distinct().count() > 1) {
-            throw new UsageError(
-                    "the servers " + String.join(", ", servers.keySet())
-                            + " have different destinations, but all clusters of one configuration share its repositories",
-                    "import each with --cluster NAME, into a file of its own");
-        }
+        requireOneDestination(servers.keySet(), urls.stream().map(BarmanCloudTranslation::place));
         ToolSetting url = urls.get(0);
-        String repository =
-                place(url).startsWith("s3://") ? "remote" : place(url).startsWith("gs://") ? "google" : "azure";
+        String repository = repository(url);
         List<ToolSetting> common = new ArrayList<>(variables);
         List<Optional<ToolSetting>> checkpoints = new ArrayList<>();
         servers.forEach((server, calls) -> {
@@ -70,15 +65,35 @@ final class BarmanCloudTranslation {
         });
         target.setForAll("backup.checkpoint", checkpoints);
         SettingList settings = new SettingList(common);
-        switch (repository) {
-            case "remote" -> bucket(url, settings);
-            case "google" -> new CloudRepository(repository, settings, target).google(url.with(place(url)));
-            default -> new CloudRepository(repository, settings, target).azureOfBarman(url);
-        }
+        destination(url, settings, target);
         settings.rest().stream().filter(one -> one.name().startsWith("-")).forEach(this::leftOver);
     }
 
-    private static String place(ToolSetting url) {
+    static void requireOneDestination(Collection<String> servers, Stream<String> places) {
+        if (places.distinct().count() > 1) {
+            throw new UsageError(
+                    "the servers " + String.join(", ", servers)
+                            + " have different destinations, but all clusters of one configuration share its repositories",
+                    "import each with --cluster NAME, into a file of its own");
+        }
+    }
+
+    /** Returns the name of the new repository for one of Barman's URLs. */
+    static String repository(ToolSetting url) {
+        return place(url).startsWith("s3://") ? "remote" : place(url).startsWith("gs://") ? "google" : "azure";
+    }
+
+    /** Sets that repository, and takes its options and variables out of the settings. */
+    static void destination(ToolSetting url, SettingList settings, TranslationTarget target) {
+        String repository = repository(url);
+        switch (repository) {
+            case "remote" -> new BarmanCloudTranslation(target).bucket(url, settings);
+            case "google" -> new CloudRepository(repository, settings, target).google(url.with(place(url)));
+            default -> new CloudRepository(repository, settings, target).azureOfBarman(url);
+        }
+    }
+
+    static String place(ToolSetting url) {
         return url.value().replace(GOOGLE_CONSOLE, "gs://").replaceFirst("/$", "");
     }
 
@@ -137,7 +152,8 @@ final class BarmanCloudTranslation {
             return;
         }
         String s3 = "repository.remote.s3.";
-        settings.takeFirst("AWS_DEFAULT_REGION", "AWS_REGION").ifPresent(region -> target.set(s3 + "region", region));
+        settings.takeFirst("aws_region", "AWS_DEFAULT_REGION", "AWS_REGION")
+                .ifPresent(region -> target.set(s3 + "region", region));
         settings.takeFirst("--endpoint-url", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
                 .ifPresent(address -> target.endpoint("remote", address, ""));
         settings.take("AWS_CA_BUNDLE").ifPresent(trust -> target.set(s3 + "trust", trust));

@@ -28,6 +28,17 @@ final class BarmanTranslation {
     private static final String DEFAULTS = "DEFAULT";
 
     private static final String REPOSITORY = "local";
+    /** A server's places. The first one that is set has its backups, or else its WAL. */
+    private static final List<String> PLACES = List.of("basebackups_directory", "backup_directory", "wals_directory");
+
+    /** The settings for a cloud, with the names that they have as options of barman-cloud. */
+    private static final Map<String, String> OF_CLOUDS = Map.of(
+            "aws_region", "aws_region",
+            "aws_profile", "--aws-profile",
+            "aws_encryption", "--encryption",
+            "aws_sse_kms_key_id", "--sse-kms-key-id",
+            "azure_credential", "--azure-credential");
+
     private static final Pattern HERE = Pattern.compile("/.*|localhost|127\\.0\\.0\\.1|::1|");
 
     private final TranslationTarget target;
@@ -38,11 +49,21 @@ final class BarmanTranslation {
     /** The settings of each server that are not translated yet, with those that it inherits. */
     private final List<SettingList> servers = new ArrayList<>();
 
+    /** The URL to which each server's backups go; empty for a directory. */
+    private final Map<String, Optional<ToolSetting>> clouds = new LinkedHashMap<>();
+
     private BarmanTranslation(TranslationTarget target) {
         this.target = target;
     }
 
-    static void translate(List<ToolSetting> written, TranslationTarget target) {
+    /** Whether the setting sends backups or WAL to a bucket. */
+    static boolean isInACloud(ToolSetting setting) {
+        return PLACES.contains(setting.name().toLowerCase(Locale.ROOT))
+                && setting.value().contains("://");
+    }
+
+    /** @param variables the weakest first; a cloud's credentials and address are there */
+    static void translate(List<ToolSetting> written, List<ToolSetting> variables, TranslationTarget target) {
         BarmanTranslation translation = new BarmanTranslation(target);
         for (ToolSetting one : written) {
             translation
@@ -59,12 +80,19 @@ final class BarmanTranslation {
         if (translation.servers.isEmpty()) {
             translation.servers.add(new SettingList(global));
         }
-        translation.common();
+        translation.common(variables);
     }
 
     /** Translates settings that Barman has for each server, and Tidemark has once for all. */
-    private void common() {
-        directory();
+    private void common(List<ToolSetting> variables) {
+        BarmanCloudTranslation.requireOneDestination(
+                clouds.keySet(),
+                clouds.values().stream()
+                        .map(url -> url.map(BarmanCloudTranslation::place).orElse("")));
+        clouds.values().stream()
+                .flatMap(Optional::stream)
+                .findFirst()
+                .ifPresentOrElse(url -> cloud(url, variables), this::directory);
         target.setForAll(
                 "backup.checkpoint",
                 each(settings -> settings.take("immediate_checkpoint")
@@ -82,13 +110,47 @@ final class BarmanTranslation {
         return servers.stream().map(value).toList();
     }
 
+    private void cloud(ToolSetting url, List<ToolSetting> variables) {
+        if (!isInACloud(url)) {
+            target.remark(
+                    url,
+                    "sends the backups to a cloud, but these files have no URL: configure the bucket under repository");
+            return;
+        }
+        List<ToolSetting> options = new ArrayList<>(variables);
+        OF_CLOUDS.forEach((name, option) -> each(settings -> settings.take(name))
+                .forEach(value -> value.ifPresent(one -> options.add(one.named(option)))));
+        BarmanCloudTranslation.destination(url, new SettingList(options), target);
+    }
+
+    /** Returns the URL of a server's cloud, or the method that needs one. Other places stay in the settings, and get a remark. */
+    private Optional<ToolSetting> cloudOf(SettingList settings) {
+        Optional<ToolSetting> url = PLACES.stream()
+                .flatMap(name ->
+                        settings.rest().stream().filter(one -> one.name().equals(name)))
+                .filter(BarmanTranslation::isInACloud)
+                .findFirst();
+        for (ToolSetting one : settings.rest()) {
+            if (isInACloud(one)
+                    && url.map(BarmanCloudTranslation::place).orElseThrow().equals(BarmanCloudTranslation.place(one))) {
+                settings.take(one.name()).ifPresent(target::used);
+            }
+        }
+        return url.or(() -> settings.rest().stream()
+                .filter(one -> one.name().equals("backup_method") && one.value().equals("local-to-cloud"))
+                .findFirst()
+                .flatMap(method -> settings.take(method.name())));
+    }
+
     /** A server's own directory wins over barman_home. That can be followed only if there is no other server. */
     private void directory() {
         Optional<ToolSetting> home =
                 each(settings -> settings.take("barman_home")).get(0);
-        List<ToolSetting> own = each(settings -> settings.take("backup_directory")).stream()
-                .flatMap(Optional::stream)
-                .toList();
+        List<ToolSetting> own =
+                each(settings -> settings.take("basebackups_directory").or(() -> settings.take("backup_directory")))
+                        .stream()
+                        .flatMap(Optional::stream)
+                        .toList();
         Optional<ToolSetting> first = own.stream().findFirst();
         (servers.size() == 1 ? first.or(() -> home) : home.or(() -> first)).ifPresent(this::home);
         if (servers.size() > 1) {
@@ -145,7 +207,10 @@ final class BarmanTranslation {
         settings.take("streaming_archiver")
                 .filter(ToolSetting::isYes)
                 .ifPresent(on -> streaming(cluster, on, settings));
-        target.history().add(cluster, REPOSITORY, retention(settings));
+        Optional<ToolSetting> cloud = cloudOf(settings);
+        clouds.put(section, cloud);
+        target.history()
+                .add(cluster, cloud.map(BarmanCloudTranslation::repository).orElse(REPOSITORY), retention(settings));
         settings.take("last_backup_maximum_age")
                 .ifPresent(age -> target.set("cluster." + cluster + ".backup.max-age", age, time(AGE, age.value())));
         servers.add(settings);

@@ -31,9 +31,7 @@ import java.util.stream.Stream;
 final class FoundSettings {
     private static final int MOST_BYTES = 1 << 20;
     private static final Pattern VARIABLE = Pattern.compile("[A-Z][A-Z0-9_]*");
-    private static final Pattern OF_WAL_G =
-            Pattern.compile("(WALG|WALE|AWS|S3|AZURE|GOOGLE|PG)_?[A-Z0-9_]+|(GCS|OS|OSS|YC)_[A-Z0-9_]+"
-                    + "|SSH_(PORT|USERNAME|PASSWORD|PRIVATE_KEY_PATH)|TOTAL_BG_UPLOADED_LIMIT");
+
     private static final Pattern OF_PGBACKREST = Pattern.compile(
             "((pg|db|repo|backup|retention)[0-9]*|archive|log|process|compress|spool|start|stop)-[a-z0-9-]+");
     private static final Pattern FILE_OF_WAL_G = Pattern.compile(".*(\\.json|wal-?g[^/]*\\.ya?ml)");
@@ -76,9 +74,10 @@ final class FoundSettings {
         new TreeMap<>(environment)
                 .forEach((name, value) -> variables.add(new ToolSetting(SettingPlace.ENVIRONMENT, "", name, value)));
         // WAL-G shares variables such as PGUSER and AWS_REGION with other programs. They count only if there are also
-        // variables of WAL-G itself, or calls of barman-cloud.
-        boolean areRead =
-                variables.stream().anyMatch(FoundSettings::isOfWalG) || found.settings.containsKey(Tool.BARMAN_CLOUD);
+        // variables of WAL-G itself, or if Barman writes to a cloud.
+        boolean areRead = variables.stream().anyMatch(WalGSigns::isOwn)
+                || found.settings.containsKey(Tool.BARMAN_CLOUD)
+                || found.of(Tool.BARMAN).stream().anyMatch(BarmanTranslation::isInACloud);
         variables.stream()
                 .filter(one -> areRead || one.name().startsWith(PGBACKREST))
                 .forEach(found::variable);
@@ -193,6 +192,7 @@ final class FoundSettings {
         if (text.lines().map(String::strip).allMatch(IniText::isNothing)) {
             return true;
         }
+        WalGSigns.deletions(text, file).forEach(line -> put(Tool.WAL_G, line));
         return !text.stripLeading().startsWith("{") && IniText.is(text)
                 ? ini(file, IniText.read(text, file, form))
                 : variables(VariableText.read(text, file, form))
@@ -214,22 +214,18 @@ final class FoundSettings {
     }
 
     private boolean variables(List<ToolSetting> variables) {
-        boolean ours = variables.stream().anyMatch(one -> one.name().startsWith(PGBACKREST) || isOfWalG(one));
+        boolean ours = variables.stream().anyMatch(one -> one.name().startsWith(PGBACKREST) || WalGSigns.isOwn(one));
         if (ours) {
             variables.forEach(this::variable);
         }
         return ours;
     }
 
-    private static boolean isOfWalG(ToolSetting variable) {
-        return variable.name().startsWith("WALG_") || variable.name().startsWith("WALE_");
-    }
-
     private void variable(ToolSetting variable) {
         if (variable.name().startsWith(PGBACKREST)) {
             String option = variable.name().substring(PGBACKREST.length()).toLowerCase(Locale.ROOT);
             put(Tool.PGBACKREST, variable.named(option.replace('_', '-')));
-        } else if (OF_WAL_G.matcher(variable.name()).matches()
+        } else if (WalGSigns.mayMatter(variable)
                 || VARIABLE.matcher(variable.name()).matches()
                         && FILE_OF_WAL_G.matcher(variable.place().file()).matches()) {
             put(Tool.WAL_G, variable);

@@ -35,7 +35,7 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
         if (!found.of(Tool.PGBACKREST).isEmpty()) {
             PgBackRestTranslation.translate(found.of(Tool.PGBACKREST), target);
         }
-        BarmanTranslation.translate(found.of(Tool.BARMAN), target);
+        BarmanTranslation.translate(found.of(Tool.BARMAN), found.of(Tool.WAL_G), target);
         BarmanCloudTranslation.translate(found.of(Tool.BARMAN_CLOUD), found.of(Tool.WAL_G), target);
         List<String> clusters = draft.names("cluster");
         String only = clusters.size() == 1 ? clusters.get(0) : nameOf(found);
@@ -97,12 +97,14 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
      */
     private static void keys(TranslationTarget target) {
         String box = target.ownFile("box.key").toString();
-        String recovery = target.ownFile("recovery.key").toString();
+        String recovery = target.ownFile("recovery.key.pub").toString();
         target.draft().set("keys.provider.box.file", box, "");
         target.draft().set("keys.recipients.0.provider", "box", "");
-        target.draft().set("keys.recipients.1.recovery", recovery + ".pub", "");
+        target.draft().set("keys.recipients.1.recovery", recovery, "");
         target.commands().add("(umask 077 && head -c 32 /dev/urandom > " + ShellWord.of(box) + ")");
-        target.commands().add("tidemark keys recovery-key --out " + ShellWord.of(recovery));
+        target.commands()
+                .add("tidemark keys recovery-key --out /dev/shm/recovery.key --public " + ShellWord.of(recovery)
+                        + "    # move the private key from there to a safe");
     }
 
     private static String heading(ConfigurationDraft draft) {

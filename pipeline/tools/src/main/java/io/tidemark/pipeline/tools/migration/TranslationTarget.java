@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.tools.migration;
 
-import io.tidemark.pipeline.base.config.KeyLikeText;
 import io.tidemark.pipeline.base.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.MountedDirectories;
+import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -141,7 +141,11 @@ final class TranslationTarget {
     void remark(ToolSetting written, String advice) {
         unmentioned.mention(written);
         remarks.computeIfAbsent(written.place().file(), file -> new LinkedHashSet<>())
-                .add(new Said(written, advice));
+                .add(new Said(
+                        written,
+                        advice.isEmpty() && !Unmentioned.isOff(written)
+                                ? Safekeeping.advice(written).orElse("")
+                                : advice));
     }
 
     /** Adds a remark that the setting needs no replacement. */

@@ -56,14 +56,16 @@ final class Unmentioned {
             } else if (instead.isEmpty()) {
                 target.remark(
                         one,
-                        "was left out: if you need what it does, `tidemark config reference` lists Tidemark's settings");
+                        Safekeeping.advice(one)
+                                .orElse(
+                                        "was left out: if you need what it does, `tidemark config reference` lists Tidemark's settings"));
             } else if (!instead.get().value().equals(one.value())) {
                 target.remark(one, "was left out, because " + instead.get() + " was taken instead");
             }
         }
     }
 
-    private static boolean isOff(ToolSetting setting) {
+    static boolean isOff(ToolSetting setting) {
         return OFF.matcher(setting.value()).matches();
     }
 

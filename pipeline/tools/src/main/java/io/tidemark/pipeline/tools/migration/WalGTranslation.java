@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.tools.migration;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Translates the variables of WAL-G, and those of WAL-E that WAL-G accepts too. Source: the pages STORAGES.md and PostgreSQL.md
@@ -32,6 +34,8 @@ final class WalGTranslation {
             OLD_BACKUPS,
             "RETENTION",
             "is not a setting of WAL-G itself: set how far back you need to restore, for example cluster.<name>.retention.window: 14d",
+            "BACKUP_SCHEDULE",
+            "is Spilo's schedule: write it into cluster.<name>.backup.schedule when you switch",
             "FAILOVER_STORAGES",
             "names more storages: each can be another repository, which also gets everything",
             "STORE_ALL_CORRUPT_BLOCKS",
@@ -50,11 +54,10 @@ final class WalGTranslation {
         // Variables of this process such as PGUSER are not there for the old tool alone.
         target.unmentioned()
                 .expect(written.stream()
-                        .filter(one -> !one.place().equals(SettingPlace.ENVIRONMENT)
-                                || one.name().matches("WAL[GE]_.*"))
+                        .filter(one -> !one.place().equals(SettingPlace.ENVIRONMENT) || WalGSigns.isOwn(one))
                         .map(one -> one.named(one.name().replaceFirst("^WAL[GE]_", "")))
                         .toList());
-        if (written.stream().noneMatch(one -> one.name().matches("WAL[GE]_.*"))) {
+        if (written.stream().noneMatch(WalGSigns::isOwn)) {
             return;
         }
         List<ToolSetting> named = new ArrayList<>();
@@ -65,13 +68,12 @@ final class WalGTranslation {
         WalGTranslation translation = new WalGTranslation(new SettingList(named), target);
         String name = target.cluster(cluster);
         translation.server(name);
-        // WAL-G has no rule in its settings: it deletes only when it is told to.
-        translation
-                .storage()
-                .forEach(repository -> target.history().add(name, repository, KeptHistory.Rule.EVERYTHING));
+        List<String> repositories = translation.storage();
+        KeptHistory.Rule rule = repositories.isEmpty() ? KeptHistory.Rule.EVERYTHING : translation.retention();
+        repositories.forEach(repository -> target.history().add(name, repository, rule));
         translation.limits();
         translation.settings.rest().stream()
-                .filter(one -> one.original().matches("WAL[GE]_.*"))
+                .filter(one -> one.original().matches("WAL[GE]_.*|BACKUP_SCHEDULE"))
                 .forEach(one -> target.remark(one, advice(one.name())));
     }
 
@@ -106,10 +108,35 @@ final class WalGTranslation {
         MigratedConnection.set(cluster, words, target);
     }
 
+    /**
+     * WAL-G deletes only when it is told to. Spilo tells it to keep so many backups and as many days, but at least two of each. Source:
+     * postgres_backup.sh.
+     */
+    private KeptHistory.Rule retention() {
+        ToolSetting count = settings.take("BACKUP_NUM_TO_RETAIN").orElse(null);
+        if (count == null) {
+            return KeptHistory.Rule.EVERYTHING;
+        }
+        List<ToolSetting> numbers = Stream.concat(Stream.of(count), settings.take("DAYS_TO_RETAIN").stream())
+                .toList();
+        if (!numbers.stream().allMatch(one -> one.value().matches("[0-9]{1,5}"))) {
+            return KeptHistory.Rule.EVERYTHING;
+        }
+        numbers.forEach(target::used);
+        ToolSetting longest = Collections.max(numbers, Comparator.comparingInt(WalGTranslation::atLeastTwo));
+        return new KeptHistory.Rule(
+                new KeptHistory.Amount(atLeastTwo(longest), atLeastTwo(longest) + "d", longest),
+                new KeptHistory.Amount(atLeastTwo(count), Integer.toString(atLeastTwo(count)), count));
+    }
+
+    private static int atLeastTwo(ToolSetting number) {
+        return Math.max(2, Integer.parseInt(number.value()));
+    }
+
     /** Returns the names of the repositories. */
     private List<String> storage() {
         List<String> names = new ArrayList<>();
-        Optional<ToolSetting> bucket = settings.take("S3_PREFIX");
+        Optional<ToolSetting> bucket = settings.take("S3_PREFIX").or(() -> settings.take("WAL_S3_BUCKET"));
         bucket.ifPresent(place -> {
             bucket(place);
             names.add("remote");
@@ -123,15 +150,17 @@ final class WalGTranslation {
             new CloudRepository("azure", settings, target).azureOfWalG(place);
             names.add("azure");
         });
-        settings.take("GS_PREFIX").ifPresent(place -> {
-            new CloudRepository("google", settings, target).google(place);
-            names.add("google");
-        });
+        settings.take("GS_PREFIX")
+                .or(() -> settings.takeFirst("WAL_GS_BUCKET", "WAL_GCS_BUCKET"))
+                .ifPresent(place -> {
+                    new CloudRepository("google", settings, target).google(place);
+                    names.add("google");
+                });
         settings.take("SSH_PREFIX").ifPresent(place -> {
             new SftpRepository("sftp", settings, target).ofWalG(place);
             names.add("sftp");
         });
-        for (String other : List.of("SWIFT_PREFIX", "OSS_PREFIX")) {
+        for (String other : List.of("SWIFT_PREFIX", "OSS_PREFIX", "WAL_SWIFT_BUCKET")) {
             settings.take(other)
                     .ifPresent(one -> target.remark(
                             one,

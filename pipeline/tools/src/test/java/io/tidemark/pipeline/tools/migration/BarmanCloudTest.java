@@ -97,7 +97,7 @@ final class BarmanCloudTest {
                         "cluster.shop.retention.window=2w",
                         "cluster.shop.retention.keep-within=2w",
                         "cluster.shop.retention.keep-last=3");
-        assertThat(advice(migrated)).containsExactly("--tags");
+        assertThat(advice(migrated)).as("the second is the rule of a dry run").containsExactly("--tags", "-r");
         assertThat(migrated.archiveCommands().get(0).command()).contains("shop %p && tidemark archive-push");
         assertThat(migrated.toString()).doesNotContain("hidden");
         assertThat(copied(migrated, "remote.secret")).isEqualTo("hidden");

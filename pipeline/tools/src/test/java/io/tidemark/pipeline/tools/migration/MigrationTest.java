@@ -436,4 +436,14 @@ final class MigrationTest {
                         "repository.google.gcs.credentials",
                         "file:/etc/wal-g/gcs.json"));
     }
+
+    @Test
+    void privateRecoveryKey_isNotWrittenBesideTheConfiguration() {
+        assertThat(migrated(Map.of(), "pgbackrest.conf").commands())
+                .filteredOn(command -> command.contains("recovery-key"))
+                .singleElement()
+                .asString()
+                .startsWith("tidemark keys recovery-key --out /dev/shm/recovery.key --public "
+                        + directory.resolve("recovery.key.pub"));
+    }
 }
