@@ -26,7 +26,8 @@ final class PlaybookTest {
             host.succeed(play);
 
             assertThat(host.succeed(play)).contains("changed=0");
-            assertThat(new Site(host).tidemark("check --verbose")).contains("the service takes the scheduled backups");
+            host.awaitSuccess("journalctl -u tidemark -o cat | grep TM-SCH-002");
+assertThat(new Site(host).tidemark("check --verbose")).contains("the service takes the scheduled backups");
         }
     }
 

@@ -96,7 +96,7 @@ final class ServiceTest {
         assertThat(shutdown)
                 .containsSubsequence("Stopped postgresql@15-main", "Stopping tidemark", "Unmounting mnt-pg");
         String log = "journalctl -b -u tidemark -o cat";
-        host.awaitSuccess(log + " | grep -E 'TM-SCH-0(09|1[012])'");
+        host.awaitSuccess(log + " | grep -E 'TM-SCH-0(09|1[012]).*job=rehearse'");
         assertThat(host.succeed(log)).contains("TM-SCH-002", "TM-SCH-009").doesNotContain("ERROR");
         host.succeed("systemctl restart tidemark");
         site.awaitReceiver();

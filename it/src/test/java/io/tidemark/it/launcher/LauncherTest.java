@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
@@ -215,6 +217,22 @@ final class LauncherTest {
 
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).isEqualTo(143);
+    }
+
+    @Test
+    void scheduledJob_hasALowerPriority_thanAScheduledBackup() throws IOException, InterruptedException {
+        Path java = directory.resolve("java");
+        program(java, "nice");
+        List<Integer> niceness = new ArrayList<>();
+        for (String verb : List.of("scheduled-backup", "scheduled-job")) {
+            niceness.add(Integer.valueOf(told("", verb)
+                    .with("TIDEMARK_JAVA", java.toString())
+                    .run()
+                    .said()
+                    .strip()));
+        }
+
+        assertThat(niceness.get(1)).isGreaterThan(niceness.get(0));
     }
 
     @Test

@@ -62,7 +62,7 @@ final class UpgradeTest {
         write(upgraded, "SELECT pg_create_restore_point('both')");
 
         softly.assertThat(cluster.run("info").output())
-                .startsWith("prod: WARN\n")
+                .startsWith("prod: FAIL\n")
                 .contains("production has no backup", "(PostgreSQL 17, 20", "none yet");
         softly.assertThat(cluster.run("timeline", "--json").output())
                 .contains("\"lastRehearsal\":null", "production has no backup");

@@ -46,8 +46,8 @@ import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.runtime.MemoryBudget;
 import io.tidemark.pipeline.runtime.Site;
-import io.tidemark.pipeline.runtime.cluster.ChangeMark;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.runtime.cluster.SettingsToSave;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -339,7 +339,7 @@ public final class BackupOperation {
         Tuple2<Upkeep, BackupResult> both = await(alongside(
                 together(marks, spares),
                 sequential(() -> maintain(result, books, described)).zipWith(described)));
-        ChangeMark.of(site, cluster).set(site.clock().instant());
+        new FirstBackup(site, cluster).end();
         Upkeep upkeep = both.getT1();
         return new Finished(both.getT2(), upkeep.expiry(), upkeep.locks(), DamageWatch.lossOf(result, watches));
     }

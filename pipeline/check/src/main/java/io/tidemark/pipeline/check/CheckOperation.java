@@ -6,6 +6,7 @@ import io.tidemark.pipeline.archive.WalOperations;
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.ProductVersion;
 import io.tidemark.pipeline.base.config.ReceiveRules;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
@@ -59,13 +60,16 @@ import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.sinks.ObjectStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
@@ -102,6 +106,37 @@ public final class CheckOperation {
      * @param units checks how systemd starts and stops the server
      */
     public void run(
+            ArchiveCommandLine archiveCommand,
+            Probe scheduled,
+            Probe daemon,
+            Probe notifications,
+            Probe units,
+            Consumer<Finding> findings) {
+        if (new FirstBackup(site, cluster).state() == FirstBackup.State.NO_SERVER) {
+            findings.accept(Finding.warning(
+                            Concern.NO_BACKUP.probe(),
+                            "the cluster has no server yet, so there is nothing to back up",
+                            "refresh it from its origin, as setup has printed; then run `tidemark backup`")
+                    .about(Concern.NO_BACKUP, ""));
+        } else {
+            probe(archiveCommand, scheduled, daemon, notifications, units, findings);
+        }
+    }
+
+    /**
+     * Returns whether a check of the host includes a cluster. A configuration may also name clusters of other hosts, for example as the origin of
+     * a refresh. Their data directory is not here, and nothing is scheduled for them. Blocks.
+     */
+    public static boolean isOfThisHost(Configuration configuration, ClusterSettings cluster) {
+        Predicate<ClusterSettings> isHere = one -> one.dataDirectory() == null
+                || !Files.notExists(one.dataDirectory())
+                || one.schedule().isSet()
+                || one.name().equals(configuration.defaultCluster());
+        return isHere.test(cluster)
+                || configuration.clusters().values().stream().noneMatch(isHere);
+    }
+
+    private void probe(
             ArchiveCommandLine archiveCommand,
             Probe scheduled,
             Probe daemon,
@@ -256,7 +291,8 @@ public final class CheckOperation {
                         repositories,
                         new UnstoredAge(site, cluster)::oldest,
                         Mono.delay(patience(), site.cpu()).cache(),
-                        site.clock()));
+                        site.clock(),
+                        new FirstBackup(site, cluster).state()));
         for (CheckedRepository repository : repositories) {
             run.add(
                     "store",

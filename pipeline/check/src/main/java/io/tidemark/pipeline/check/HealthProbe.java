@@ -23,6 +23,7 @@ import io.tidemark.pipeline.repository.catalog.production.Outlook;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.stops.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.view.WalView;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +44,8 @@ record HealthProbe(
         List<CheckedRepository> repositories,
         Function<List<Observation.Repository>, Mono<Observation.Unstored>> unstored,
         Mono<?> timeUp,
-        Clock clock)
+        Clock clock,
+        FirstBackup.State firstBackup)
         implements Probe {
     @Override
     public void examine(ProbeReport report) {
@@ -56,7 +58,14 @@ record HealthProbe(
                         .timeout(timeUp, Mono.just(new Observation.Unstored(Duration.ZERO, "the time is up"))))
                 .orElse(null);
         List<Finding> all = Health.of(new Observation(
-                Observation.Observer.CHECK, cluster, clock.instant(), seen.getT1(), seen.getT2(), commits, List.of()));
+                Observation.Observer.CHECK,
+                cluster,
+                clock.instant(),
+                seen.getT1(),
+                seen.getT2(),
+                commits,
+                List.of(),
+                firstBackup));
         // If the server has answered, the probe of its archive_mode says more.
         boolean isAsked = seen.getT1().archiver() != null;
         all.stream()

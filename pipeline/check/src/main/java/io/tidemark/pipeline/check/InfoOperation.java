@@ -33,6 +33,7 @@ import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.search.Answer;
 import io.tidemark.pipeline.search.find.LogEvent;
 import io.tidemark.pipeline.search.find.LogSearch;
@@ -153,7 +154,14 @@ public record InfoOperation(Site site, ClusterSettings cluster, List<RepositoryS
                 : awaitOptional(new UnstoredAge(site, cluster).oldest(seen)).orElse(null);
         FillingStatus filling = wal == null ? null : FillingStatus.at(requireNonNull(cluster.dataDirectory()), now);
         return Health.of(new Observation(
-                Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal, filling), seen, unstored, List.of()));
+                Observation.Observer.INFO,
+                cluster,
+                now,
+                Observation.Wal.in(wal, filling),
+                seen,
+                unstored,
+                List.of(),
+                new FirstBackup(site, cluster).state()));
     }
 
     private @Nullable LocalSystem local() {

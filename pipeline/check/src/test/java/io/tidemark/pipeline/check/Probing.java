@@ -9,6 +9,7 @@ import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.maintenance.init.RepositoryFixture;
 import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +46,8 @@ public final class Probing {
                                 List.of(repositories),
                                 any -> Mono.empty(),
                                 Mono.never(),
-                                Clock.fixed(now, ZoneOffset.UTC)))
+                                Clock.fixed(now, ZoneOffset.UTC),
+                                FirstBackup.State.DUE))
                 .stream()
                 .filter(finding -> finding.probe().equals(line))
                 .toList();

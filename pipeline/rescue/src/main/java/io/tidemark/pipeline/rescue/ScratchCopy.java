@@ -4,7 +4,6 @@ import io.tidemark.pipeline.base.config.RehearsalRules;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.TemporaryDirectory;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.rescue.scratch.ScratchPlace;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
@@ -22,7 +21,6 @@ import io.tidemark.pipeline.restore.start.ServerProcess;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
 import io.tidemark.pipeline.restore.tde.LackingKeys;
 import io.tidemark.pipeline.runtime.Site;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +33,6 @@ import java.util.stream.Stream;
 
 /** One copy in a scratch directory, from its plan to its running server. Closing it removes both. */
 final class ScratchCopy implements AutoCloseable {
-    private static final Path ON_A_DISK = Path.of("/var/tmp");
 
     private final Site site;
     private final RestoreSources sources;
@@ -46,15 +43,14 @@ final class ScratchCopy implements AutoCloseable {
     ScratchCopy(Site site, RestoreSources sources, RehearsalRules rules, RescueObserver audience) {
         ServerProcess.requireUnprivileged();
         // A wrong setting is refused before anything is done.
-        var unused = ScratchSettings.of(ON_A_DISK, ON_A_DISK, rules.serverSettings());
+        var unused = ScratchSettings.of(Path.of("/"), Path.of("/"), rules.serverSettings());
         this.site = site;
         this.sources = sources;
         this.rules = rules;
         this.audience = audience;
-        Path parent = rules.directory() != null
-                ? rules.directory()
-                : Files.isWritable(ON_A_DISK) ? ON_A_DISK : TemporaryDirectory.writable();
-        this.place = ScratchPlace.create(parent, site.clock().instant(), audience::remark);
+
+        this.place =
+                ScratchPlace.create(ScratchPlace.parent(rules), site.clock().instant(), audience::remark);
     }
 
     /** A copy that has reached its target. */

@@ -41,6 +41,7 @@ import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.start.ServerStart;
 import io.tidemark.pipeline.restore.unarchived.WalSource;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -314,6 +315,7 @@ final class Refresh {
 
     /** Lets the copy archive where the cluster has had another system, as before an upgrade of the origin. */
     void admit(RestorePlan plan) {
+        new FirstBackup(site, cluster).expect();
         SystemIdentifier system = plan.draft().backup().cluster().systemIdentifier();
         answered.forEach((settings, systems) -> {
             if (systems.stream().anyMatch(one -> !one.equals(system))) {

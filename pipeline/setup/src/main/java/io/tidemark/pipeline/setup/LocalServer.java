@@ -6,6 +6,7 @@ import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.ShellWord;
+import io.tidemark.pipeline.base.host.TemporaryDirectory;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.CurrentLogFiles;
 import io.tidemark.pipeline.postgres.RunningServer;
@@ -41,7 +42,7 @@ public record LocalServer(Path dataDirectory, String connection) {
      */
     public static LocalServer find(@Nullable Path named, @Nullable String connection) {
         try {
-            Path data = named == null ? only(ServerSigns.dataDirectories()) : named;
+            Path data = named == null ? only(running()) : named;
             requireOwner(data);
             Map<String, String> address = new HashMap<>(
                     RunningServer.address(data)
@@ -67,7 +68,7 @@ public record LocalServer(Path dataDirectory, String connection) {
     /** Returns the data directory of the only running server that a configuration does not have. Blocks. */
     public static Path notIn(Configuration configuration) {
         try {
-            SortedSet<Path> running = new TreeSet<>(ServerSigns.dataDirectories());
+            SortedSet<Path> running = running();
             if (running.removeIf(data -> clusterOf(data, configuration).isPresent()) && running.isEmpty()) {
                 throw new UsageError(
                         "every running server is in the configuration already",
@@ -86,6 +87,13 @@ public record LocalServer(Path dataDirectory, String connection) {
                 .filter(cluster -> cluster.dataDirectory() != null && ServerSigns.isSame(data, cluster.dataDirectory()))
                 .map(ClusterSettings::name)
                 .findFirst();
+    }
+
+    /** The service may be rehearsing at any time, and its scratch server is nothing to back up. */
+    private static SortedSet<Path> running() throws IOException {
+        SortedSet<Path> all = new TreeSet<>(ServerSigns.dataDirectories());
+        all.removeIf(data -> data.toString().contains("/" + TemporaryDirectory.SCRATCH_PREFIX));
+        return all;
     }
 
     private static Path only(SortedSet<Path> running) {

@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.cli.check;
 
+import static io.tidemark.pipeline.base.control.Await.awaitEach;
+import static io.tidemark.pipeline.base.control.Await.sequential;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+
 import io.tidemark.pipeline.archive.request.ArchiveCommandLine;
 import io.tidemark.pipeline.base.config.Advice;
 import io.tidemark.pipeline.base.config.ClusterSettings;
@@ -19,10 +23,13 @@ import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -35,7 +42,8 @@ import reactor.core.publisher.Mono;
         description =
                 "Checks everything that archiving, backup and restore need: the server, its role and settings, keys, clocks"
                         + " and disk space. It writes a test object to each repository, and follows a real WAL segment into the archive."
-                        + " It prints each problem with what to do; the worst one decides the exit code. Warnings and advice do not change it.",
+                        + " It prints each problem with what to do; the worst one decides the exit code. Warnings and advice do not change it."
+                        + " Without --cluster it checks all clusters of this host.",
         footer = {
             "tidemark check",
             "tidemark check --dry-run             shows what would be tested, and changes nothing",
@@ -76,7 +84,9 @@ public final class CheckCommand implements Verb {
             throw new UsageError("--json and --nagios: give only one of them");
         }
         try {
-            return told(context, check(context, finding -> false));
+            boolean isOne = context.options().cluster() != null
+                    || context.configuration().clusters().size() < 2;
+            return isOne ? told(context, check(context, finding -> false)) : checkHost(context);
         } catch (RuntimeException failure) {
             // Nagios shows only standard output, so the failure is printed there too.
             if (nagios) {
@@ -98,15 +108,57 @@ public final class CheckCommand implements Verb {
     }
 
     private CheckReport check(CommandContext context, Predicate<Finding> isExpected) {
-        Duration deadline = DurationOption.read("--timeout", timeout);
-        ClusterSettings cluster = context.cluster();
-        ArchiveCommandLine archiveCommand = archiveCommand(context, cluster);
+        return check(context, context.cluster(), isExpected, finding -> print(context, finding));
+    }
+
+    /** The clusters are checked at the same time, because the time limit is for all of them. */
+    private ExitCode checkHost(CommandContext context) {
+        Collection<ClusterSettings> clusters =
+                context.configuration().clusters().values();
+        List<CheckReport> reports = new ArrayList<>();
+        awaitEach(
+                Flux.fromIterable(clusters)
+                        .transform(sideBySideInOrder(
+                                cluster -> sequential(() -> ofHost(context, cluster)), clusters.size())),
+                report -> {
+                    reports.add(report);
+                    report.findings().forEach(finding -> print(context, finding));
+                    if (!json && !nagios) {
+                        lines(context, Weight.GOOD).println(report.verdict());
+                    }
+                });
+        CheckReport all = CheckReport.joined(reports);
+        if (nagios) {
+            context.console().out().println(all.nagiosLine(reports));
+            return all.nagiosCode();
+        }
+        if (json) {
+            context.console().out().json(all.json(dryRun, reports));
+        }
+        return all.worst();
+    }
+
+    /** The console would complete the commands in the hints for the default cluster. */
+    private CheckReport ofHost(CommandContext context, ClusterSettings cluster) {
+        CheckReport report = CheckOperation.isOfThisHost(context.configuration(), cluster)
+                ? check(context, cluster, finding -> false, finding -> {})
+                : CheckReport.ofAnotherHost(cluster, deadline());
+        return report.with(context.site().hints(cluster.name()));
+    }
+
+    private Duration deadline() {
+        return DurationOption.read("--timeout", timeout);
+    }
+
+    private CheckReport check(
+            CommandContext context, ClusterSettings cluster, Predicate<Finding> isExpected, Consumer<Finding> shown) {
+        Duration deadline = deadline();
         Instant begun = context.clock().instant();
         List<Finding> findings = new ArrayList<>();
-        ServiceProbe service = ServiceProbe.of(context);
+        ServiceProbe service = ServiceProbe.of(context, cluster);
         new CheckOperation(context.site(), cluster, deadline, dryRun ? Mode.DRY_RUN : Mode.TRY)
                 .run(
-                        archiveCommand,
+                        archiveCommand(context, cluster),
                         service,
                         new DaemonProbe(
                                 context.configuration().daemon(),
@@ -115,15 +167,9 @@ public final class CheckCommand implements Verb {
                         report -> new NotifyProbe(new Destinations(context.site()), service).examine(report),
                         new UnitProbe(context.configuration(), cluster),
                         finding -> {
-                            if (isExpected.test(finding)) {
-                                return;
-                            }
-                            findings.add(finding);
-                            if (isPrinted(finding)) {
-                                Output lines =
-                                        lines(context, finding.needsAPerson() ? Weight.NEEDS_A_PERSON : Weight.GOOD);
-                                CheckReport.lines(finding, context.console().reportIsColoured())
-                                        .forEach(lines::println);
+                            if (!isExpected.test(finding)) {
+                                findings.add(finding);
+                                shown.accept(finding);
                             }
                         });
         return new CheckReport(
@@ -131,6 +177,13 @@ public final class CheckCommand implements Verb {
                 findings,
                 Duration.between(begun, context.clock().instant()),
                 deadline);
+    }
+
+    private void print(CommandContext context, Finding finding) {
+        if (isPrinted(finding)) {
+            Output lines = lines(context, finding.needsAPerson() ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+            CheckReport.lines(finding, context.console().reportIsColoured()).forEach(lines::println);
+        }
     }
 
     /** Returns the status of this user's daemon as JSON; empty if none runs. */

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.cli.check;
 
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.config.Concern;
+import io.tidemark.pipeline.base.hint.ClusterHints;
 import io.tidemark.pipeline.base.hint.Message;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -8,6 +11,7 @@ import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.runtime.report.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +41,31 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
     private static final int PROBE_WIDTH = 16;
     private static final int MOST_NAMED = 3;
     private static final String CYAN = "\033[36m";
+
+    static CheckReport ofAnotherHost(ClusterSettings cluster, Duration deadline) {
+        Finding skipped = Finding.skipped(
+                        Concern.NO_BACKUP.probe(),
+                        "cluster " + cluster.name() + " is not checked, because " + cluster.dataDirectory()
+                                + " is not on this host",
+                        "run `tidemark check` on its host")
+                .about(Concern.NO_BACKUP, "");
+        return new CheckReport(cluster.name(), List.of(skipped), Duration.ZERO, deadline);
+    }
+
+    /** Returns one report for the clusters of a host. */
+    static CheckReport joined(List<CheckReport> reports) {
+        return new CheckReport(
+                reports.stream().map(CheckReport::cluster).collect(Collectors.joining(", ")),
+                reports.stream().flatMap(report -> report.findings().stream()).toList(),
+                reports.stream().map(CheckReport::took).max(Duration::compareTo).orElseThrow(),
+                reports.get(0).deadline());
+    }
+
+    /** Returns the same report with commands that act on its cluster. */
+    CheckReport with(ClusterHints hints) {
+        return new CheckReport(
+                cluster, findings.stream().map(one -> one.with(hints)).toList(), took, deadline);
+    }
 
     /** Returns the finding, and its hint on a line of its own. */
     static List<String> lines(Finding finding, boolean coloured) {
@@ -100,8 +129,25 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
         return finding.kind() == null ? ExitCode.DONE : ExitCode.of(finding.kind());
     }
 
+    /** Returns the JSON for a host, of which this is the joined report. */
+    Record json(boolean dryRun, List<CheckReport> clusters) {
+        return new OfHost(
+                status(),
+                worst().number(),
+                dryRun,
+                took.toMillis() / 1000.0,
+                counts(),
+                clusters.stream().map(one -> one.json(dryRun)).toList());
+    }
+
+    private record OfHost(
+            Verdict status, int exitCode, boolean dryRun, double seconds, Counts counts, List<?> clusters) {}
+
+    private Counts counts() {
+        return new Counts(count(Verdict.OK), count(Verdict.SKIPPED), count(Verdict.WARN), count(Verdict.FAIL));
+    }
+
     Record json(boolean dryRun) {
-        Counts counts = new Counts(count(Verdict.OK), count(Verdict.SKIPPED), count(Verdict.WARN), count(Verdict.FAIL));
         List<Line> lines = findings.stream()
                 .map(one -> new Line(
                         one.verdict(),
@@ -114,7 +160,7 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
                         one.name(),
                         one.subject().isEmpty() ? null : one.subject()))
                 .toList();
-        return new Result(cluster, status(), worst().number(), dryRun, took.toMillis() / 1000.0, counts, lines);
+        return new Result(cluster, status(), worst().number(), dryRun, took.toMillis() / 1000.0, counts(), lines);
     }
 
     private record Result(
@@ -148,8 +194,20 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
 
     /** Returns for example {@code TIDEMARK WARNING - archive_timeout: … | ok=24 warn=1 fail=0 skipped=2 time=3.2s;;60;0}. */
     String nagiosLine() {
+        return nagiosLine(nagiosText());
+    }
+
+    /** Returns the line for a host, of which this is the joined report. The worst cluster comes first. */
+    String nagiosLine(List<CheckReport> clusters) {
+        return nagiosLine(clusters.stream()
+                .sorted(Comparator.comparing(CheckReport::status).reversed())
+                .map(one -> (one.status() == Verdict.OK ? "" : one.cluster + ": ") + one.nagiosText())
+                .collect(Collectors.joining("; ")));
+    }
+
+    private String nagiosText() {
         Verdict status = status();
-        String text = switch (status) {
+        return switch (status) {
             case OK, SKIPPED ->
                 count(Verdict.OK) + " checks of cluster " + cluster
                         + findings.stream()
@@ -158,7 +216,10 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
                                 .collect(Collectors.joining());
             case WARN, FAIL -> named(status);
         };
-        return "TIDEMARK " + nagiosWord(status) + " - " + forNagios(text)
+    }
+
+    private String nagiosLine(String text) {
+        return "TIDEMARK " + nagiosWord(status()) + " - " + forNagios(text)
                 + String.format(
                         Locale.ROOT,
                         " | ok=%d warn=%d fail=%d skipped=%d time=%.3fs;;%d;0",

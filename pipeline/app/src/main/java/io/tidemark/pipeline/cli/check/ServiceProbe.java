@@ -28,9 +28,9 @@ import reactor.core.publisher.Mono;
  * @param status what {@code daemon status --json} prints; empty if this user has no daemon
  */
 public record ServiceProbe(ClusterSettings cluster, Path file, Mono<String> status) implements Probe {
-    public static ServiceProbe of(CommandContext context) {
+    public static ServiceProbe of(CommandContext context, ClusterSettings cluster) {
         return new ServiceProbe(
-                context.cluster(),
+                cluster,
                 context.workingDirectory().resolve(context.effective().file().name()),
                 CheckCommand.daemonStatus(context).cache());
     }

@@ -55,6 +55,11 @@ public final class VerifyCommand implements Verb {
     String maxTime;
 
     @Option(
+            names = "--new",
+            description = "Only what no verification has read yet, as the service does after each scheduled backup.")
+    boolean onlyNew;
+
+    @Option(
             names = "--deep",
             description =
                     "Also compute the digest of every page and the SHA-256 of every object again. This takes about twice as long.")
@@ -100,7 +105,7 @@ public final class VerifyCommand implements Verb {
         }
         VerifyOperation.Options options = new VerifyOperation.Options(
                 backup == null ? null : new BackupLabel(backup),
-                null,
+                onlyNew ? VerifyOperation.Options.EVER : null,
                 maxTime == null ? null : DurationOption.read("--max-time", maxTime),
                 shard == null ? Share.WHOLE : CopyCommand.share(shard),
                 repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO,

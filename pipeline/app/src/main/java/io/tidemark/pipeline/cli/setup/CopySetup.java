@@ -21,6 +21,7 @@ import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.restore.config.ClusterPorts;
 import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.server.OwnPrincipalKey;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.setup.ChangedConfiguration;
 import io.tidemark.pipeline.setup.LocalServer;
 import java.nio.file.Files;
@@ -113,6 +114,9 @@ final class CopySetup {
         InitOperation init = new InitOperation(added.site(), added.cluster());
         init.requirePlaces();
         InitReport made = init.run(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.WAIVED, () -> {});
+        if (Files.notExists(directory.resolve("PG_VERSION"))) {
+            new FirstBackup(added.site(), added.cluster()).expectServer();
+        }
         changed.set("root", made.root());
         changed.write();
         added.console().out().println();

@@ -20,7 +20,7 @@ import java.util.Optional;
 /** The last step of a setup, which only root can take: the service must run, for the schedule and for streamed WAL. */
 record ServiceStep(CommandContext context, ClusterSettings cluster, ServiceProbe service) {
     static ServiceStep of(CommandContext context, ClusterSettings cluster) {
-        return new ServiceStep(context, cluster, ServiceProbe.of(context));
+        return new ServiceStep(context, cluster, ServiceProbe.of(context, cluster));
     }
 
     /** Returns whether the finding ends with the commands that are printed here, so that it must not hold up the first backup. */

@@ -207,7 +207,9 @@ public final class SetupCommand implements Verb {
             installation.useSummaries();
         }
         CommandContext first = SetupSteps.with(context, installation.text(), List.of());
-        installation.placeRepositoryKey(new SetupSteps(first, server).keyServers(), keys.keyFile(context));
+        SetupSteps asked = new SetupSteps(first, server);
+        installation.placeRepositoryKey(asked.keyServers(), keys.keyFile(context));
+        String rehearsal = asked.proposeRehearsal(installation::setOfCluster);
         CommandContext drafted = SetupSteps.with(context, installation.text(), List.of());
         SetupSteps steps = steps(drafted, server);
         List<Path> directories = steps.directories();
@@ -215,6 +217,7 @@ public final class SetupCommand implements Verb {
         RecoveryKeySource recovery =
                 keys.recoveryKey(drafted, installation, dryRun ? KeyChoices.Person.NOT_ASKED : KeyChoices.Person.ASKED);
         steps.printPlan(installation, recovery);
+        SetupSteps.line(context, "rehearsal", rehearsal);
         boolean offers = !yes && Summaries.isUndecided(drafted) && steps.canSummarize();
         if (offers) {
             Summaries.offer(context, dryRun ? "add --summaries" : "answer \"" + Summaries.ANSWER + "\" in place of y");
@@ -273,6 +276,7 @@ public final class SetupCommand implements Verb {
         changed.requireWritable();
         SetupSteps steps = steps(context, changed.text(), server);
         steps.requireFreeToAdd();
+        String rehearsal = steps.proposeRehearsal(changed::set);
         EarlierCluster earlier = new EarlierCluster(SetupSteps.with(context, changed.text(), List.of()));
         earlier.whyClosed().ifPresent(why -> {
             throw new KeysFailed(
@@ -284,6 +288,7 @@ public final class SetupCommand implements Verb {
         });
         steps.printChange(
                 changed, "cluster " + name + " is added, with the same repository key and recovery key as the others");
+        SetupSteps.line(context, "rehearsal", rehearsal);
         if (!mayGoOn(context)) {
             return ExitCode.DONE;
         }

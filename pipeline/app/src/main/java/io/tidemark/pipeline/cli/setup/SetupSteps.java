@@ -38,6 +38,7 @@ import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.restore.saved.RestoredServer;
 import io.tidemark.pipeline.runtime.Occasion;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.setup.ArchiveSettings;
 import io.tidemark.pipeline.setup.ChangedConfiguration;
@@ -52,6 +53,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -198,6 +200,11 @@ final class SetupSteps {
         return settings.againstSummaries(server).isEmpty();
     }
 
+    /** Returns the line for the plan. */
+    String proposeRehearsal(BiConsumer<String, String> set) {
+        return WeeklyRehearsal.propose(context, inSession(ArchiveSettings::bytesOfACopy), set);
+    }
+
     boolean hasRepository() {
         return new InitOperation(context.site(), cluster).isDone();
     }
@@ -257,6 +264,7 @@ final class SetupSteps {
         init.requirePlaces();
         repositoryDirectories().forEach(WritablePlace::makeDirectory);
         InitReport made = init.run(mode, recoveryKey, () -> {});
+        new FirstBackup(context.site(), cluster).expect();
         InitCommand.warnOfLifecycle(context, init);
         return made;
     }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.metrics;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +94,8 @@ public record ServiceView(Standing standing, String metrics, String page) {
                         one.receiver(),
                         one.keys(),
                         one.unstored(),
-                        one.sheet())),
+                        one.sheet(),
+                        FirstBackup.State.DUE)),
                 List.of(Standing.Expiry.certificate("authority", "kms", all.at().plus(certificate))));
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param randomDelay the longest random delay before a backup starts
  * @param maxAge the age from which {@code check} reports the newest backup as too old; null to derive the age from the schedule
  * @param jobs when it runs other commands than backup, by their names: {@code cluster.<name>.<command>.schedule}
+ * @param afterBackup what it verifies after each of its backups
  */
 public record ScheduleRules(
         @Nullable CronExpression normal,
@@ -26,7 +27,8 @@ public record ScheduleRules(
         Duration randomDelay,
         Preferred preferred,
         @Nullable Duration maxAge,
-        Map<String, CronExpression> jobs) {
+        Map<String, CronExpression> jobs,
+        AfterBackup afterBackup) {
     static final Setting<CronExpression> NORMAL = new Setting<>(
             "cluster.*.backup.schedule",
             new CronText(),
@@ -85,14 +87,24 @@ public record ScheduleRules(
             "When the service runs `tidemark verify`, which reads back all that the kept backups and their WAL need, in every repository. An interrupted run resumes where it stopped.",
             "0 4 * * 0");
 
+    static final Setting<AfterBackup> AFTER_BACKUP = new Setting<>(
+            "cluster.*.verify.after-backup",
+            Choice.of(AfterBackup.NEW, AfterBackup.OFF),
+            "new",
+            Disclosure.OPEN,
+            "What the service verifies after each scheduled backup. `new`: it reads back, in every repository, the WAL and the parts of backups"
+                    + " that no verification has read yet. `off`: nothing, which saves one download of each object.",
+            "off");
+
     /** The schedules of other jobs than backups. Each is named {@code cluster.*.<command>.schedule}. */
     static final List<Setting<CronExpression>> JOBS = List.of(REHEARSE, VERIFY);
 
-    static final List<Setting<?>> ALL = Setting.all(List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE), JOBS);
+    static final List<Setting<?>> ALL =
+            Setting.all(List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE), JOBS, List.of(AFTER_BACKUP));
 
     /** The default: the service takes no backups. People and cron start them. */
     public static final ScheduleRules NONE =
-            new ScheduleRules(null, null, Duration.ZERO, Preferred.ANY, null, Map.of());
+            new ScheduleRules(null, null, Duration.ZERO, Preferred.ANY, null, Map.of(), AfterBackup.NEW);
 
     public ScheduleRules {
         jobs = Map.copyOf(jobs);
@@ -102,6 +114,12 @@ public record ScheduleRules(
     public enum Preferred {
         ANY,
         STANDBY
+    }
+
+    /** What the service verifies after a scheduled backup. */
+    public enum AfterBackup {
+        NEW,
+        OFF
     }
 
     /** Returns whether backups are scheduled. */
@@ -116,7 +134,8 @@ public record ScheduleRules(
                 values.required(RANDOM_DELAY, cluster),
                 values.required(PREFERRED, cluster),
                 values.orNull(MAX_AGE, cluster),
-                readJobs(values, cluster));
+                readJobs(values, cluster),
+                values.required(AFTER_BACKUP, cluster));
     }
 
     private static Map<String, CronExpression> readJobs(SettingValues values, String cluster) {

@@ -7,6 +7,9 @@ import java.util.stream.Stream;
 
 /** Finds the directory for temporary files. On hardened servers and in containers {@code /tmp} may be read-only. */
 public final class TemporaryDirectory {
+    /** How the names of the directories of scratch servers begin. */
+    public static final String SCRATCH_PREFIX = "tidemark-scratch-";
+
     private static final List<Path> INSTEAD = List.of(Path.of("/var/tmp"), Path.of("/dev/shm"));
 
     private TemporaryDirectory() {}

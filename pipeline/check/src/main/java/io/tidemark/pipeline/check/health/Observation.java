@@ -9,6 +9,7 @@ import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,7 +29,8 @@ public record Observation(
         Wal wal,
         List<Repository> repositories,
         @Nullable Unstored unstored,
-        List<Reported> reported) {
+        List<Reported> reported,
+        FirstBackup.State firstBackup) {
     public enum Observer {
         INFO,
         CHECK,

@@ -31,6 +31,7 @@ import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.stops.GapCause;
 import io.tidemark.pipeline.repository.catalog.stops.ReplayStops;
 import io.tidemark.pipeline.repository.catalog.timeline.WalReach;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -138,10 +139,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
         } else if (window != null && window.conflict() != null && window.until() == null) {
             found.otherwise(Verdict.SKIPPED, Concern.NO_BACKUP);
         } else if (window == null || window.until() == null) {
-            found.warn(
-                    Concern.NO_BACKUP,
-                    repository + " has no backup of this cluster to restore from: WAL alone cannot be restored",
-                    "run `tidemark backup`");
+            judgeNoBackup();
         } else {
             found.ok(Concern.NO_BACKUP, "");
             production.among(outlook.systems()).ifPresent(system -> judgeBlocks(system, window));
@@ -159,6 +157,19 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                                 Concern.PRODUCTION_UNCERTAIN,
                                 repository + ": " + text,
                                 "a restore leaves these commits out. Stop the server that writes them; or, if it is production: `tidemark timeline --abandon N --undo`"));
+    }
+
+    /** It is a failure if nothing can be restored from any repository, unless the cluster is too new to have a backup. */
+    private void judgeNoBackup() {
+        Finding failed = Finding.failed(
+                Concern.NO_BACKUP.probe(),
+                FailureKind.REFUSED,
+                repository + " has no backup of this cluster to restore from: WAL alone cannot be restored",
+                "run `tidemark backup`");
+        boolean canWait = seen.firstBackup() != FirstBackup.State.DUE
+                || seen.repositories().stream()
+                        .anyMatch(one -> one.window().map(RecoveryWindow::until).isPresent());
+        found.add(Concern.NO_BACKUP, canWait ? failed.asWarning() : weighed(failed));
     }
 
     private void judgeGap(Outlook outlook, RecoveryWindow window) {

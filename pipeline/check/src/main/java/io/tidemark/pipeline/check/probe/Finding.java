@@ -156,6 +156,21 @@ public record Finding(
         return new Shown(name(), subject, verdict, hints.in(text), hint == null ? null : hints.in(hint));
     }
 
+    /** Returns the same finding with commands that act on its cluster. */
+    public Finding with(ClusterHints hints) {
+        return new Finding(
+                verdict,
+                probe,
+                hints.in(text),
+                hint == null ? null : hints.in(hint),
+                kind,
+                failure,
+                figures,
+                advice,
+                concern,
+                subject);
+    }
+
     /** Returns the same finding with another hint. */
     public Finding withHint(String other) {
         return new Finding(verdict, probe, text, other, kind, failure, figures, advice, concern, subject);

@@ -89,9 +89,9 @@ final class RecoveryHealthTest {
     }
 
     @Test
-    void emptyRepository_isAWarningThatWalAloneRestoresNothing() {
+    void emptyRepository_isAFailure_becauseWalAloneRestoresNothing() {
         assertThat(only()).satisfies(finding -> {
-            assertThat(finding.verdict()).isEqualTo(Verdict.WARN);
+            assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
             assertThat(finding.hint()).contains("tidemark backup");
         });
     }

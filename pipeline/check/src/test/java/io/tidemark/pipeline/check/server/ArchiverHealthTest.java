@@ -11,6 +11,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.postgres.ArchiverState;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +40,8 @@ final class ArchiverHealthTest {
                         wal,
                         List.of(),
                         null,
-                        List.of()))
+                        List.of(),
+                        FirstBackup.State.DUE))
                 .get(0);
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.repository.catalog.production.Outlook;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import io.tidemark.sinks.DiskSpace;
 import io.tidemark.sinks.ObjectStore;
@@ -51,6 +52,7 @@ final class ClusterWatch {
     private final Survey<Void> keys;
     private final Survey<Observation.Reported> sheet;
     private final Survey<Observation.Unstored> unstored;
+    private final Survey<FirstBackup.State> firstBackup;
     private final ClusterCounts counts;
     private final WalFigures wal;
     private final @Nullable Survey<WalDirectory> directory;
@@ -88,6 +90,7 @@ final class ClusterWatch {
         this.keys = new Survey<>(cluster.keys().subscribeOn(files), KEYS, clock);
         this.announced = new Survey<>(
                 Mono.fromCallable(this::readMark).doOnNext(any -> catchUp()).subscribeOn(files), Duration.ZERO, clock);
+        this.firstBackup = new Survey<>(Mono.fromSupplier(cluster.firstBackup()).subscribeOn(files), OFTEN, clock);
         this.sheet = new Survey<>(cluster.sheet(), SHEET, clock);
         this.unstored = new Survey<>(
                 Mono.defer(() -> cluster.unstored()
@@ -195,6 +198,7 @@ final class ClusterWatch {
 
     /** Starts all questions that are due. Never blocks. */
     void look(Instant now) {
+        firstBackup.askIfDue();
         if (directory != null) {
             directory.askIfDue();
         }
@@ -217,6 +221,7 @@ final class ClusterWatch {
 
     void stop() {
         announced.stop();
+        firstBackup.stop();
         keys.stop();
         sheet.stop();
         unstored.stop();
@@ -256,7 +261,8 @@ final class ClusterWatch {
                 commits.problem() == null
                         ? commits.answer()
                         : new Observation.Unstored(Duration.ZERO, commits.problem()),
-                sheet.last().answer());
+                sheet.last().answer(),
+                Objects.requireNonNullElse(firstBackup.last().answer(), FirstBackup.State.AWAITED));
     }
 
     private static Survey.Answer<Reading> last(Watched watched) {

@@ -74,7 +74,8 @@ final class ServiceObservation {
                         .map(Standing.Repository::observed)
                         .toList(),
                 cluster.unstored(),
-                all);
+                all,
+                cluster.firstBackup());
     }
 
     private static Reported certificate(Standing.Expiry expiry, Instant now) {

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.repository.filling.FillingStatus;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -74,7 +75,8 @@ public record Standing(
             Receiver receiver,
             Observation.@Nullable Reported keys,
             Observation.@Nullable Unstored unstored,
-            Observation.@Nullable Reported sheet) {
+            Observation.@Nullable Reported sheet,
+            FirstBackup.State firstBackup) {
         public Cluster {
             failures = Map.copyOf(failures);
             jobs = List.copyOf(jobs);

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.repository.catalog.production.LocalSystem;
 import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.ChangeMark;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import reactor.core.publisher.Mono;
  * @param keys fails if a key cannot be fetched
  * @param sheet tells whether the last recovery sheet still fits
  * @param unstored looks for commits that none of these repositories has
+ * @param firstBackup may block
  */
 public record WatchedCluster(
         ClusterSettings settings,
@@ -39,7 +41,8 @@ public record WatchedCluster(
         Mono<Void> keys,
         Mono<Observation.Reported> sheet,
         Function<List<Observation.Repository>, Mono<Observation.Unstored>> unstored,
-        List<Place> places) {
+        List<Place> places,
+        Supplier<FirstBackup.State> firstBackup) {
     public WatchedCluster {
         places = List.copyOf(places);
     }
@@ -53,7 +56,8 @@ public record WatchedCluster(
                 Mono.empty(),
                 Mono.empty(),
                 any -> Mono.empty(),
-                places);
+                places,
+                () -> FirstBackup.State.DUE);
     }
 
     String name() {
@@ -75,7 +79,8 @@ public record WatchedCluster(
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->
                                         new Place(site.archive(cluster, repository), directory(cluster, repository)))
-                                .toList()))
+                                .toList(),
+                        new FirstBackup(site, cluster)::state))
                 .toList();
     }
 

@@ -55,6 +55,10 @@ final class ClusterJobs {
     void look() {
         for (JobKind kind : kinds) {
             ClusterSchedule schedule = schedules.get(kind);
+            ClusterSchedule backups = schedules.get(JobKind.BACKUP);
+            if (schedule != null && backups != null && !kind.isBackup()) {
+                schedule.followBackupsUntil(backups.keptUntil());
+            }
             if (schedule != null
                     && (kind.isBackup() || schedules.values().stream().noneMatch(ClusterSchedule::isRunning))) {
                 schedule.look();

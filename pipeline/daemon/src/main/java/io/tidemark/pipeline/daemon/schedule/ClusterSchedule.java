@@ -10,10 +10,14 @@ import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
+import io.tidemark.pipeline.repository.catalog.manifest.BackupKind;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -38,8 +42,11 @@ final class ClusterSchedule {
     private @Nullable Instant since;
     private Instant notBefore = Instant.MIN;
     private Instant pausedUntil = Instant.MIN;
-    /** All runs that were due until this time are done. */
-    private Instant kept = Instant.MIN;
+    /** All runs of a kind that were due until this time are done. */
+    private final Map<BackupKind, Instant> kept = new EnumMap<>(BackupKind.class);
+
+    /** A run that follows a backup waits until the backups are done up to its time. */
+    private Instant backedUp = Instant.MAX;
 
     private int failuresInARow;
     private long taken;
@@ -70,12 +77,21 @@ final class ClusterSchedule {
         delaying = nextDelaying;
         work = nextWork;
         notBefore = Instant.MIN;
-        kept = Instant.MIN;
+        kept.clear();
     }
 
     /** Lets no run begin before this time. A job that was due meanwhile runs once then. */
     synchronized void pauseUntil(Instant end) {
         pausedUntil = end;
+    }
+
+    /** Returns the latest time whose run is done. */
+    synchronized Instant keptUntil() {
+        return kept.values().stream().max(Instant::compareTo).orElse(Instant.MIN);
+    }
+
+    synchronized void followBackupsUntil(Instant time) {
+        backedUp = time;
     }
 
     /** Starts the run that is due, if there is one. Blocks only to look at one file. */
@@ -101,7 +117,9 @@ final class ClusterSchedule {
                 return;
             }
             due = timetable.last(time.minus(delay)).stream()
-                    .filter(slot -> slot.due().isAfter(kept))
+                    .filter(slot -> slot.due().isAfter(kept.getOrDefault(slot.kind(), Instant.MIN)))
+                    .filter(slot ->
+                            slot.kind() == BackupKind.FULL || !slot.due().isAfter(backedUp))
                     .toList();
             if (due.isEmpty()) {
                 return;
@@ -174,7 +192,7 @@ final class ClusterSchedule {
 
     private synchronized void keep(List<Slot> due) {
         waitingSince = null;
-        kept = due.stream().map(Slot::due).max(Instant::compareTo).orElse(kept);
+        due.forEach(slot -> kept.merge(slot.kind(), slot.due(), BinaryOperator.maxBy(Instant::compareTo)));
     }
 
     private void failed(Throwable why) {

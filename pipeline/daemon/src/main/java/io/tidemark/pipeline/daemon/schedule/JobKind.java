@@ -17,10 +17,12 @@ record JobKind(String command, String noun, Work work) {
     static final JobKind BACKUP =
             new JobKind("backup", "backup", (site, cluster, due) -> new SlotBackup(site, cluster).run(due));
 
+    private static final JobKind VERIFY = new JobKind("verify", "verification", SlotVerification::run);
+
     /** If several jobs of a cluster are due, they begin in this order. */
     static final List<JobKind> ALL = List.of(
             BACKUP,
-            new JobKind("verify", "verification", SlotVerification::run),
+            VERIFY,
             new JobKind(
                     "rehearse", "rehearsal", (site, cluster, due) -> new SlotRehearsal(site, cluster).run(due.get(0))));
 
@@ -31,7 +33,7 @@ record JobKind(String command, String noun, Work work) {
          * Does the work, unless the repositories show that it was done since it was due. An exception means that the work is tried again
          * after a pause. A bad result that would only come again is an outcome with a fault.
          *
-         * @param due has one item, except for backups
+         * @param due the times that are not done yet, full ones first
          */
         SlotWork.Outcome run(Site site, ClusterSettings cluster, List<Timetable.Slot> due);
     }
@@ -55,6 +57,7 @@ record JobKind(String command, String noun, Work work) {
         if (isBackup()) {
             return rules.isSet() ? Optional.of(new Timetable(rules, cluster.zone())) : Optional.empty();
         }
-        return Optional.ofNullable(rules.jobs().get(command)).map(times -> new Timetable(times, cluster.zone()));
+        boolean follows = command.equals(VERIFY.command) && rules.afterBackup() == ScheduleRules.AfterBackup.NEW;
+        return Timetable.ofJob(rules.jobs().get(command), follows ? rules : ScheduleRules.NONE, cluster.zone());
     }
 }

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.runtime.Engine;
 import io.tidemark.pipeline.runtime.FileThreads;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private final Map<String, ClusterHints> hints = new ConcurrentHashMap<>();
 
     private final Map<String, JobPause> pauses = new ConcurrentHashMap<>();
+    private final Map<String, FirstBackup> firstBackups = new ConcurrentHashMap<>();
     private final JobProcesses jobs;
     private final Disposable looking;
 
@@ -91,6 +93,7 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private void follow(Site site, ClusterSettings cluster, EffectiveConfiguration.Text file) {
         String name = cluster.name();
         hints.put(name, site.hints(name));
+        firstBackups.put(name, new FirstBackup(site, cluster));
         pauses.put(name, JobPause.of(site, cluster));
         EventLog ofCluster = events.ofCluster(name);
         EventLog log = event -> ofCluster.report(event.with(hints.getOrDefault(name, ClusterHints.NONE)));
@@ -124,7 +127,8 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private void look() {
         schedules.forEach((name, own) -> {
             own.pauseUntil(requireNonNull(pauses.get(name)).end());
-            if (!awaitsServer(dataDirectories.get(name))) {
+            if (!awaitsServer(dataDirectories.get(name))
+                    && requireNonNull(firstBackups.get(name)).state() != FirstBackup.State.NO_SERVER) {
                 own.look();
             }
         });

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.config.ScheduleRules;
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.SystemWords;
@@ -39,6 +40,9 @@ final class SlotRehearsal implements RescueObserver {
     private final Site site;
     private final ClusterSettings cluster;
 
+    /** When the oldest of the repositories was made. It is read with the last rehearsals. */
+    private Instant created = Instant.MAX;
+
     SlotRehearsal(Site site, ClusterSettings cluster) {
         this.site = site;
         this.cluster = cluster;
@@ -47,8 +51,9 @@ final class SlotRehearsal implements RescueObserver {
     /** See {@link JobKind.Work#run}. */
     Outcome run(Slot due) {
         Map<String, Instant> last = lastRehearsals();
-        if (last.values().stream()
-                .anyMatch(started -> !started.isBefore(due.due().minus(SKEW)))) {
+        if (isBeforeTheSetup(due)
+                || last.values().stream()
+                        .anyMatch(started -> !started.isBefore(due.due().minus(SKEW)))) {
             return new Kept();
         }
         String repository =
@@ -65,6 +70,18 @@ final class SlotRehearsal implements RescueObserver {
         }
     }
 
+    /**
+     * A new site waits for its first scheduled time, if that comes within about a week. It may have no backup yet, and setup asks the user for a
+     * rehearsal, which would compete with this one for the disk.
+     */
+    private boolean isBeforeTheSetup(Slot due) {
+        return due.due().isBefore(created)
+                && Timetable.ofJob(cluster.schedule().jobs().get("rehearse"), ScheduleRules.NONE, cluster.zone())
+                        .flatMap(timetable -> timetable.next(due.due()))
+                        .filter(next -> next.due().isBefore(due.due().plus(Duration.ofDays(8))))
+                        .isPresent();
+    }
+
     /** Returns when each repository was last rehearsed. One that does not answer is left out, unless that leaves none. */
     private Map<String, Instant> lastRehearsals() {
         Map<String, Instant> last = new LinkedHashMap<>();
@@ -75,6 +92,7 @@ final class SlotRehearsal implements RescueObserver {
                 Rehearsal newest = Rehearsals.of(
                                 repository.objects(), site.clock().instant())
                         .last();
+                created = Collections.min(List.of(created, repository.marker().created()));
                 last.put(settings.name(), newest == null ? Instant.MIN : newest.started());
             } catch (RuntimeException failure) {
                 first = first == null ? failure : first;

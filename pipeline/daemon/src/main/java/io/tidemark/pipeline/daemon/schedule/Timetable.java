@@ -21,13 +21,14 @@ final class Timetable {
     private static final int HOURS_OF_A_CHANGE = 3;
 
     private final ZoneId zone;
-    private final @Nullable CronExpression normal;
-    private final @Nullable CronExpression full;
+    private final List<Times> all;
+
+    private record Times(CronExpression cron, BackupKind kind) {}
 
     /**
      * One time at which a job is due.
      *
-     * @param kind has a meaning only for backups
+     * @param kind for other jobs than backups: full at a time of their own schedule, and incremental if they follow the backup of this time
      */
     record Slot(Instant due, BackupKind kind) {
         /** Returns the name by which the backup's intent refers to this slot. */
@@ -36,16 +37,33 @@ final class Timetable {
         }
     }
 
+    /** Makes the timetable of the backups. */
     Timetable(ScheduleRules rules, ZoneId zone) {
-        this.normal = rules.normal();
-        this.full = rules.full();
+        this(Stream.concat(times(rules.full(), BackupKind.FULL), times(rules.normal(), BackupKind.INCREMENTAL)), zone);
+    }
+
+    private Timetable(Stream<Times> all, ZoneId zone) {
+        this.all = all.toList();
         this.zone = zone;
     }
 
-    Timetable(CronExpression times, ZoneId zone) {
-        this.normal = times;
-        this.full = null;
-        this.zone = zone;
+    /**
+     * Returns the timetable of another job; empty if it never runs.
+     *
+     * @param own null if the job has no schedule of its own
+     * @param followed the backups after which it runs too
+     */
+    static Optional<Timetable> ofJob(@Nullable CronExpression own, ScheduleRules followed, ZoneId zone) {
+        Stream<Times> all = Stream.concat(
+                times(own, BackupKind.FULL),
+                Stream.concat(
+                        times(followed.full(), BackupKind.INCREMENTAL),
+                        times(followed.normal(), BackupKind.INCREMENTAL)));
+        return Optional.of(new Timetable(all, zone)).filter(timetable -> !timetable.all.isEmpty());
+    }
+
+    private static Stream<Times> times(@Nullable CronExpression cron, BackupKind kind) {
+        return cron == null ? Stream.empty() : Stream.of(new Times(cron, kind));
     }
 
     /**
@@ -53,9 +71,7 @@ final class Timetable {
      * that were missed.
      */
     List<Slot> last(Instant now) {
-        return Stream.of(last(full, BackupKind.FULL, now), last(normal, BackupKind.INCREMENTAL, now))
-                .flatMap(Optional::stream)
-                .toList();
+        return all.stream().map(one -> last(one.cron(), one.kind(), now)).toList();
     }
 
     /** Returns the time before the last one that has passed. A job that has not ended since then has missed a whole turn. */
@@ -69,31 +85,23 @@ final class Timetable {
 
     /** Returns the next time. If both schedules have the same time, it is that of the full backup. */
     Optional<Slot> next(Instant now) {
-        return Stream.of(next(full, BackupKind.FULL, now), next(normal, BackupKind.INCREMENTAL, now))
-                .flatMap(Optional::stream)
-                .min(Comparator.comparing(Slot::due));
+        return all.stream().map(one -> next(one.cron(), one.kind(), now)).min(Comparator.comparing(Slot::due));
     }
 
-    private Optional<Slot> last(@Nullable CronExpression times, BackupKind kind, Instant now) {
-        if (times == null) {
-            return Optional.empty();
-        }
+    private Slot last(CronExpression times, BackupKind kind, Instant now) {
         LocalDateTime wall = times.last(LocalDateTime.ofInstant(now, zone).plusHours(HOURS_OF_A_CHANGE));
         while (instant(wall).isAfter(now)) {
             wall = times.last(wall.minusMinutes(1));
         }
-        return Optional.of(new Slot(instant(wall), kind));
+        return new Slot(instant(wall), kind);
     }
 
-    private Optional<Slot> next(@Nullable CronExpression times, BackupKind kind, Instant now) {
-        if (times == null) {
-            return Optional.empty();
-        }
+    private Slot next(CronExpression times, BackupKind kind, Instant now) {
         LocalDateTime wall = times.next(LocalDateTime.ofInstant(now, zone).minusHours(HOURS_OF_A_CHANGE));
         while (!instant(wall).isAfter(now)) {
             wall = times.next(wall);
         }
-        return Optional.of(new Slot(instant(wall), kind));
+        return new Slot(instant(wall), kind);
     }
 
     private Instant instant(LocalDateTime wall) {

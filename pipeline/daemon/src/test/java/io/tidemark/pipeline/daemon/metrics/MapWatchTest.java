@@ -9,6 +9,7 @@ import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.postgres.wal.MadeWal;
 import io.tidemark.pipeline.repository.catalog.log.MadeArchive;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import io.tidemark.pipeline.search.timeline.RecoveryMap;
 import io.tidemark.pipeline.search.timeline.RepositoryMap;
@@ -205,7 +206,8 @@ final class MapWatchTest {
                         Standing.Receiver.STREAMING,
                         null,
                         null,
-                        null)),
+                        null,
+                        FirstBackup.State.DUE)),
                 List.of());
     }
 }

@@ -231,16 +231,16 @@ final class ProtectionTest {
         host.watch().settle();
 
         assertThat(host.text())
-                .startsWith("3 of 4 clusters need attention.\nFAIL     pay: ")
+                .startsWith("3 of 4 clusters need attention.\nFAIL     mail: ")
                 .containsSubsequence(
-                        "WARN     mail: ",
+                        "FAIL     pay: ",
                         "WARN     crm: ",
                         "\nCLUSTER",
-                        "\npay ",
                         "\nmail ",
+                        "\npay ",
                         "\ncrm ",
                         "\nshop ",
                         "\ncluster pay\n");
-        assertThat(page()).containsSubsequence("<bdi>pay", "<bdi>mail", "<bdi>crm", "<bdi>shop");
+        assertThat(page()).containsSubsequence("<bdi>mail", "<bdi>pay", "<bdi>crm", "<bdi>shop");
     }
 }

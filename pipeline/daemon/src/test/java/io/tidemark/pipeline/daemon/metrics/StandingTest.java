@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,8 @@ final class StandingTest {
                 one.receiver(),
                 null,
                 null,
-                null);
+                null,
+                FirstBackup.State.DUE);
         Standing both = new Standing(Standings.NOW, Standings.NOW, 0, List.of(one, other), List.of());
 
         assertThat(List.of(String.join("\n", both.text()), Json.of(both.json())))

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -84,7 +85,8 @@ final class Standings {
                 Standing.Receiver.STREAMING,
                 null,
                 null,
-                null);
+                null,
+                FirstBackup.State.DUE);
         return new Standing(
                 NOW,
                 NOW.minusSeconds(7200),

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.repository.catalog.testing.Wal;
 import io.tidemark.pipeline.runtime.cluster.ChangeMark;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -179,7 +180,8 @@ final class WatchedHost implements AutoCloseable {
                 Mono.empty(),
                 any -> Mono.empty(),
                 List.of(new WatchedCluster.Place(
-                        new ConfiguredRepository("paris", Requirement.REQUIRED, opening), null)));
+                        new ConfiguredRepository("paris", Requirement.REQUIRED, opening), null)),
+                () -> FirstBackup.State.DUE);
     }
 
     /** Lets the service look until it waits for no answer. */

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.repository.catalog.production.Production;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.repository.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,7 +167,8 @@ final class CourierTest {
                         Standing.Receiver.NONE,
                         null,
                         null,
-                        null)),
+                        null,
+                        FirstBackup.State.DUE)),
                 expiries);
     }
 
@@ -301,6 +304,32 @@ final class CourierTest {
                 null, null, clock.instant(), 2, 0, new Standing.Fault(clock.instant(), "integrity", "bad blocks"));
         heartbeat.round(standing(), calls::incrementAndGet);
 
+        assertThat(calls).hasValue(1);
+    }
+
+    @Test
+    void heartbeat_isNotCalledForOneCluster_whileAnotherFails() {
+        AtomicInteger calls = new AtomicInteger();
+        Heartbeat heartbeat = new Heartbeat(EventLog.silent());
+        Standing.Cluster sound = standing().clusters().get(0);
+        schedule = new Standing.Schedule(
+                null, null, null, 0, 1, new Standing.Fault(clock.instant(), "postgres", "no connection"));
+        Standing.Cluster withoutBackup = standing().clusters().get(0);
+        schedule = NOT_RUN;
+        damaged = 1;
+        Standing.Cluster withAGap = standing().clusters().get(0);
+        damaged = 0;
+        schedule = new Standing.Schedule(null, null, clock.instant(), 1, 0, null);
+        Standing.Cluster backedUp = standing().clusters().get(0);
+        Consumer<Standing.Cluster> beside = other -> heartbeat.round(
+                new Standing(clock.instant(), clock.instant(), 0, List.of(backedUp, other), List.of()),
+                calls::incrementAndGet);
+
+        beside.accept(withoutBackup);
+        beside.accept(withAGap);
+        assertThat(calls).hasValue(0);
+
+        beside.accept(sound);
         assertThat(calls).hasValue(1);
     }
 }

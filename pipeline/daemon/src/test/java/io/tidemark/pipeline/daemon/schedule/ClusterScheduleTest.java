@@ -9,6 +9,8 @@ import io.tidemark.pipeline.base.config.RehearsalRules;
 import io.tidemark.pipeline.base.config.RetentionRules;
 import io.tidemark.pipeline.base.config.ScheduleRules;
 import io.tidemark.pipeline.base.config.TdeSettings;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.base.event.EventLog;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
@@ -24,6 +26,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -230,7 +233,8 @@ final class ClusterScheduleTest {
                 Duration.ZERO,
                 ScheduleRules.Preferred.ANY,
                 null,
-                Map.of("drill", nightly.normal()));
+                Map.of("drill", nightly.normal()),
+                ScheduleRules.AfterBackup.NEW);
         JobKind drill = new JobKind("drill", "drill", (context, cluster, due) -> new Kept());
         ClusterJobs jobs = new ClusterJobs(
                 List.of(JobKind.BACKUP, drill),
@@ -314,5 +318,52 @@ final class ClusterScheduleTest {
         pass(schedule, Duration.ofMinutes(1));
 
         assertThat(schedule.standing().next()).isEqualTo("2026-12-24T12:05:00Z");
+    }
+
+    private ClusterJobs jobsWith(String... settings) {
+        ClusterJobs jobs = new ClusterJobs(JobKind.ALL, clock, EventLog.silent());
+        jobs.follow(
+                ConfigurationReader.read(
+                                "/dev/null",
+                                Stream.concat(Stream.of("backup.schedule=30 2 * * *"), Stream.of(settings))
+                                        .map("cluster.prod."::concat)
+                                        .toList(),
+                                Map.of(),
+                                Path.of("/"))
+                        .configuration()
+                        .cluster(null),
+                () -> Duration.ZERO,
+                kind -> due -> {
+                    begun.add(kind.command() + " " + due.get(0).kind().name());
+                    return kind.isBackup() ? answer : Mono.just(new Kept());
+                });
+        return jobs;
+    }
+
+    @Test
+    void verificationOfNewObjects_followsEachBackupOnce_alsoOneThatWasTriedAgain() {
+        ClusterJobs jobs = jobsWith("verify.schedule=0 6 * * *");
+        Mono<Outcome> good = answer;
+        answer = Mono.error(new StoreFailed("away"));
+        jobs.look();
+        jobs.look();
+        assertThat(begun).containsExactly("backup INCREMENTAL", "verify FULL");
+
+        begun.clear();
+        answer = good;
+        clock.now = clock.now.plus(Duration.ofMinutes(6));
+        jobs.look();
+        jobs.look();
+
+        assertThat(begun).containsExactly("backup INCREMENTAL", "verify INCREMENTAL");
+    }
+
+    @Test
+    void verificationAfterBackups_canBeSwitchedOff() {
+        ClusterJobs jobs = jobsWith("verify.after-backup=off");
+        jobs.look();
+        jobs.look();
+
+        assertThat(begun).containsExactly("backup INCREMENTAL");
     }
 }

@@ -56,6 +56,9 @@ public record VerifyOperation(Site site, ClusterSettings cluster) {
             Share share,
             Repairing repairing,
             VerifyRequest.Digests digests) {
+        /** With this as {@code since}, only what no run has verified is read. */
+        public static final Instant EVER = Instant.EPOCH;
+
         /** Returns the options for everything that no run has verified since a time; null for everything. */
         public static Options allSince(@Nullable Instant time) {
             return new Options(null, time, null, Share.WHOLE, Repairing.NO, VerifyRequest.Digests.SAMPLED);

@@ -1,12 +1,17 @@
 package io.tidemark.pipeline.rescue.scratch;
 
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
+import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.config.RehearsalRules;
+import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
+import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.OwnSession;
+import io.tidemark.pipeline.base.host.TemporaryDirectory;
 import io.tidemark.pipeline.base.host.lock.LockFile;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.sinks.local.FileOwner;
@@ -39,7 +44,8 @@ import reactor.core.publisher.Mono;
  * </ol>
  */
 public final class ScratchPlace implements AutoCloseable {
-    private static final String PREFIX = "tidemark-scratch-";
+    private static final String PREFIX = TemporaryDirectory.SCRATCH_PREFIX;
+    private static final Path ON_A_DISK = Path.of("/var/tmp");
     private static final String LOCK = "lock";
     private static final String KEEP = "keep";
     private static final String PARTIAL = "partial";
@@ -215,13 +221,34 @@ public final class ScratchPlace implements AutoCloseable {
 
     /** Fails unless the disk has room for so many more bytes, and for a reserve. */
     public void requireRoom(long bytes) {
+        requireRoom(requireNonNull(root.getParent()), bytes);
+    }
+
+    /** Returns the directory in which places are made. */
+    public static Path parent(RehearsalRules rules) {
+        return rules.directory() != null
+                ? rules.directory()
+                : Files.isWritable(ON_A_DISK) ? ON_A_DISK : TemporaryDirectory.writable();
+    }
+
+    /** Returns why no copy of this size could be made there now; empty if it could. */
+    public static Optional<String> obstacle(Path parent, long bytes) {
         try {
-            FileStore disk = Files.getFileStore(root);
+            requireRoom(usable(parent), bytes);
+            return Optional.of("'" + parent + "' cannot be written").filter(any -> !Files.isWritable(parent));
+        } catch (IOException | UncheckedIOException | TidemarkException failure) {
+            return Optional.of(HintedMessage.read(SystemWords.of(failure)).text());
+        }
+    }
+
+    private static void requireRoom(Path parent, long bytes) {
+        try {
+            FileStore disk = Files.getFileStore(parent);
             long reserve = Math.min(RESERVE_BYTES, disk.getTotalSpace() / 20);
             long free = disk.getUsableSpace();
             if (free < bytes + reserve) {
                 throw new RefusedForSafety(
-                        "the disk of '" + root.getParent() + "' has " + (free >> 20)
+                        "the disk of '" + parent + "' has " + (free >> 20)
                                 + " MiB free, and the scratch copy "
                                 + (bytes > 0 ? "needs " + (bytes >> 20) + " MiB and " : "") + "must leave "
                                 + (reserve >> 20) + " MiB",
