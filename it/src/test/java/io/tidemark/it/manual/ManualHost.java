@@ -160,7 +160,7 @@ final class ManualHost implements AutoCloseable {
         isNew = true;
         run("pg_ctl stop -D " + DATA);
         run("tidemark daemon stop");
-        run("mkdir /run/safe && mv /dev/shm/recovery.key* /run/safe");
+
         run("rm -r /var/lib/postgresql/17/* /etc/tidemark/* /etc/postgresql/*"
                 .replace(" /etc/postgresql/*", layout == Layout.DEBIAN ? " /etc/postgresql/17" : ""));
         if (layout == Layout.DEBIAN) {

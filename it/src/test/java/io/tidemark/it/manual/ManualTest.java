@@ -110,6 +110,9 @@ final class ManualTest {
                     command = command.replace("LABEL", host.oldestBackup());
                 }
                 host.run(command, code.comment()).ifPresent(outcome -> check(host, code.text(), outcome));
+                if (command.startsWith("tidemark keys recovery-key --out /dev/shm/")) {
+                    host.run("mkdir /run/safe && mv /dev/shm/recovery.key* /run/safe");
+                }
             }
             case SQL -> host.ask("postgres", code.text());
             case YAML -> configure(host, code.text());

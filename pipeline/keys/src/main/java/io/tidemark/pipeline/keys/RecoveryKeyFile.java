@@ -9,7 +9,7 @@ import io.tidemark.pipeline.base.config.PrivateFile;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.secret.KeyLikeText;
 import java.io.IOException;
 import java.io.InputStream;

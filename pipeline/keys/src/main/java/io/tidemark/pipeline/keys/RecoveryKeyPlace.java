@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.keys;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.DirectoryStream;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres;
 
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.ShellWord;
-import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.wal.SegmentCheck;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import io.tidemark.pipeline.postgres.wal.WalPageHeader;

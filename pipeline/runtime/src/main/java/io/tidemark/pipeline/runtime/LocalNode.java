@@ -3,7 +3,7 @@ package io.tidemark.pipeline.runtime;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.NodeName;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

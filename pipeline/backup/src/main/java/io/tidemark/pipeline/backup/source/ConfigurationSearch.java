@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.source;
 
 import io.tidemark.pipeline.base.failure.SystemWords;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.Includes;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;

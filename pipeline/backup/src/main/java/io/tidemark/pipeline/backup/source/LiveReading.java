@@ -14,7 +14,7 @@ import io.tidemark.pipeline.backup.run.Piece.Chunk;
 import io.tidemark.pipeline.backup.run.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.run.TornPages;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.base.host;
 
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.base.host;
 
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

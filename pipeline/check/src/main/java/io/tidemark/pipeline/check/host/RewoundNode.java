@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.check.host;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.RewindAdvice;
 import java.io.IOException;

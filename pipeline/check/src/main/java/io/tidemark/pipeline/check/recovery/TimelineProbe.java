@@ -6,7 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.config.Concern;
 import io.tidemark.pipeline.base.failure.FailureKind;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.daemon.notify;
 import io.tidemark.pipeline.base.config.NotifyRules;
 import io.tidemark.pipeline.base.config.SecretReference;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.event.EventLog;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.repository.stage.SmallFile;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.daemon.protocol;
 
 import io.tidemark.pipeline.base.config.HostFiles;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.ShellWord;
-import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

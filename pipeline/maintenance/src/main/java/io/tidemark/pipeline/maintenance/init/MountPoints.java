@@ -2,8 +2,8 @@ package io.tidemark.pipeline.maintenance.init;
 
 import io.tidemark.pipeline.base.config.HostFiles;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.MountedDirectories;
-import io.tidemark.pipeline.base.host.WholeFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

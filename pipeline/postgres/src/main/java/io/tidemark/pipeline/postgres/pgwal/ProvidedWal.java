@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.postgres.pgwal;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

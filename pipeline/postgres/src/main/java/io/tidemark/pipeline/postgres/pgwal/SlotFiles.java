@@ -2,7 +2,7 @@ package io.tidemark.pipeline.postgres.pgwal;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ReplicationSlot;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres.startup;
 
 import io.tidemark.pipeline.base.config.StrayCharacter;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

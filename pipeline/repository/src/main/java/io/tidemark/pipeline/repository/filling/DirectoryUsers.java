@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.repository.filling;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;

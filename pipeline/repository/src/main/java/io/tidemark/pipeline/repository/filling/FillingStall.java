@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.repository.filling;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.repository.filling;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import java.io.BufferedInputStream;
 import java.io.IOException;

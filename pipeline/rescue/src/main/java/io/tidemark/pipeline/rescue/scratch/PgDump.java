@@ -6,8 +6,8 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.StoreFailed;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.ShellWord;
-import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

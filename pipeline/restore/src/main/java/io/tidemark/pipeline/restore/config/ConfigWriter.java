@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.config;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import java.io.IOException;

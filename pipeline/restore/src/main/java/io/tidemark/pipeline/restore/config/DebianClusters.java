@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.restore.server.AutoConf;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.config;
 
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.catalog.manifest.FileMode;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.repository.catalog.server.StoredConfiguration.Member;

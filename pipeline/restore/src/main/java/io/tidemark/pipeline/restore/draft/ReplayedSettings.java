@@ -9,7 +9,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.TidemarkException;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.keys.tde.replay.KeyChanges;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.StandbySettings;

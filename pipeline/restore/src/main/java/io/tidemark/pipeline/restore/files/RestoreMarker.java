@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
 import io.tidemark.pipeline.repository.catalog.text.UtcTime;

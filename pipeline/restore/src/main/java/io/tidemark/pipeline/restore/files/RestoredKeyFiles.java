@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
 import io.tidemark.crypto.tde.keys.KeyRing;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.keys.tde.CaptureReader;
 import io.tidemark.pipeline.keys.tde.OpenPgTde;
 import io.tidemark.pipeline.keys.tde.TdeFiles;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.AutoConf;

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.run;
 
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.segments.ChosenBranch;

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.server;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.stage.DurableFile;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.ServerSetting;

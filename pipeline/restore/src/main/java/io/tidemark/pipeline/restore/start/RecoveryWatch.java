@@ -8,7 +8,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.restore.plan.RestorePlan;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.start;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.ShellWord;
-import io.tidemark.pipeline.base.host.WholeFile;
 import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.plan.RestorePlan;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.unarchived;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.keys.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;

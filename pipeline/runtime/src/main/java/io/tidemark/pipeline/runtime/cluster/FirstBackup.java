@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.runtime.cluster;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.tools.scratch;
 
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

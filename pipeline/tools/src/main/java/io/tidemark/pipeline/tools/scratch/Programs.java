@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.tools.scratch;
 
 import io.tidemark.pipeline.base.failure.PostgresFailed;
-import io.tidemark.pipeline.base.host.WholeFile;
+import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

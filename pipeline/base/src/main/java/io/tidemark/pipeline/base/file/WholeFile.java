@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.base.host;
+package io.tidemark.pipeline.base.file;
 
 import java.io.IOException;
 import java.io.InputStream;

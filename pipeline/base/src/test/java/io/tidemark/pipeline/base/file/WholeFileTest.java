@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.base.host;
+package io.tidemark.pipeline.base.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
