@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
@@ -153,8 +154,12 @@ public final class RecoveryWatch {
 
     private Optional<MatchResult> lastLine(TimelineId timeline) {
         try {
+<<<<<<< HEAD
             String history = Files.readString(
                     course.directory().resolve("pg_wal/" + timeline + ".history"), StandardCharsets.ISO_8859_1);
+=======
+            String history = WholeFile.SMALL.text(plan.directory().resolve("pg_wal/" + timeline + ".history"));
+>>>>>>> site
             return HISTORY_LINE.matcher(history).results().reduce((earlier, later) -> later);
         } catch (IOException none) {
             return Optional.empty();
