@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.config;
 
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.server.Includes;
@@ -9,7 +10,6 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.RoleSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ final class ConfigurationWalk {
         return new PresentConfiguration(
                 names,
                 hasMoved ? today : names.contains(RestoredPaths.CONF) ? ConfigurationPlanner.textOf(RestoredPaths.CONF.under(cluster)) : null,
-                names.contains(RestoredPaths.AUTO_CONF) ? new RoleSettings(destination, today, origin).fit(text(autoConf), was) : null, hasMoved);
+                names.contains(RestoredPaths.AUTO_CONF) ? new RoleSettings(destination, today, origin).fit(WholeFile.SETTINGS.text(autoConf), was) : null, hasMoved);
     }
 
     private Path now(Path path) {
@@ -92,7 +92,7 @@ final class ConfigurationWalk {
             }
             return;
         }
-        String text = text(path);
+        String text = WholeFile.SETTINGS.text(path);
         if (destination.lineage() == Destination.Lineage.COPY || !SmallConfiguration.isOurs(text)) {
             keep(path);
         }
@@ -105,12 +105,7 @@ final class ConfigurationWalk {
         }
     }
 
-    private static String text(Path file) throws IOException {
-        if (Files.size(file) > StoredConfiguration.MOST_BYTES) {
-            throw new IOException("'" + file + "' has more than " + StoredConfiguration.MOST_BYTES + " bytes");
-        }
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
-    }
+
 
     /** Keeps the entry at the top that holds a path, and the one that holds its target. A restore keeps links anyway. */
     private void keep(Path path) throws IOException {

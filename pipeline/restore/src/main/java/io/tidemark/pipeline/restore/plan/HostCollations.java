@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.postgres.ShortProgram;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.restore.directory.DirectoryTree;
@@ -45,7 +46,7 @@ final class HostCollations {
                 if (ShortProgram.answer(initdb, Map.of()).isEmpty()) {
                     return Optional.empty();
                 }
-                return StoredDatabase.rows(Files.readAllBytes(trial.resolve(PG_DATABASE)), pageBytes, any -> true, row -> Optional.of(new StoredVersion<>(row, 0, row.leftBy())))
+                return StoredDatabase.rows(WholeFile.SMALL.bytes(trial.resolve(PG_DATABASE)), pageBytes, any -> true, row -> Optional.of(new StoredVersion<>(row, 0, row.leftBy())))
                         .stream()
                         .flatMap(database -> Stream.ofNullable(database.collation()))
                         .map(StoredDatabase.Collation::version)

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.repository.stage.DurableFile;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import java.io.IOException;
@@ -49,6 +50,6 @@ final class AutoConfFile {
     }
 
     private static String read(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
+        return WholeFile.SETTINGS.text(file);
     }
 }

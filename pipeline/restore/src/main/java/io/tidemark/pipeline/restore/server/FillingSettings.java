@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.restore.server;
 
-import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,11 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-<<<<<<< HEAD
-=======
-
->>>>>>> site
 
 /** The settings that the server of an instant recovery needs until its filling has ended. */
 public final class FillingSettings {
@@ -86,12 +80,6 @@ public final class FillingSettings {
     }
 
 
-<<<<<<< HEAD
 
 
-=======
-    private static String read(Path file) throws IOException {
-        return WholeFile.SETTINGS.text(file);
-    }
->>>>>>> site
 }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.Patience;
@@ -145,7 +146,7 @@ final class ClosedServer {
     /** Reads {@code pg_authid} from its file, which the shutdown has brought up to date. Source: PostgreSQL 15 to 19, catalog/pg_authid.h. */
     private List<String> superusers() throws IOException {
         Path global = start.directory().resolve("global");
-        Long file = NamingCatalog.allFilesIn(ByteBuffer.wrap(Files.readAllBytes(global.resolve(NamingCatalog.MAP)))).get(PG_AUTHID);
+        Long file = NamingCatalog.allFilesIn(ByteBuffer.wrap(WholeFile.SMALL.bytes(global.resolve(NamingCatalog.MAP)))).get(PG_AUTHID);
         int pageBytes = PgControl.read(start.directory()).blockSize();
         List<String> names = new ArrayList<>();
         try (InputStream in = Files.newInputStream(global.resolve(String.valueOf(file)))) {

@@ -13,7 +13,6 @@ import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
@@ -154,12 +153,7 @@ public final class RecoveryWatch {
 
     private Optional<MatchResult> lastLine(TimelineId timeline) {
         try {
-<<<<<<< HEAD
-            String history = Files.readString(
-                    course.directory().resolve("pg_wal/" + timeline + ".history"), StandardCharsets.ISO_8859_1);
-=======
-            String history = WholeFile.SMALL.text(plan.directory().resolve("pg_wal/" + timeline + ".history"));
->>>>>>> site
+            String history = WholeFile.SMALL.text(course.directory().resolve("pg_wal/" + timeline + ".history"));
             return HISTORY_LINE.matcher(history).results().reduce((earlier, later) -> later);
         } catch (IOException none) {
             return Optional.empty();

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.OwnSession;
 import io.tidemark.pipeline.base.secret.QuotedSecrets;
 import io.tidemark.pipeline.postgres.PostmasterPid;
@@ -81,7 +82,7 @@ public final class ServerProcess {
 
     /** Returns the program and the arguments of the server itself. Source: PostgreSQL 17, {@code CreateOptsFile}. */
     List<String> command() throws IOException {
-        return Stream.of(Files.readString(data.resolve("postmaster.opts")).strip().split(" \""))
+        return Stream.of(WholeFile.SMALL.utf8(data.resolve("postmaster.opts")).strip().split(" \""))
                 .map(word -> word.replaceFirst("\"$", ""))
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.start;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.text.JsonFields;
@@ -13,7 +14,6 @@ import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreFailure;
 import io.tidemark.pipeline.restore.server.LoginGate;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import java.util.Optional;
  * @param mustArchive whether the command fails if the server does not archive
  */
 record StartRecord(String command, List<String> words, Path log, Path output, Destination.Lineage lineage, boolean mustArchive, Course course) {
-    private static final int MOST_BYTES = 1 << 20;
+    
 
     /** The digest leaves out the options that change nothing in the restored directory. */
     static String digest(OwnCommand typed) {
@@ -85,8 +85,8 @@ record StartRecord(String command, List<String> words, Path log, Path output, De
 
     /** Returns empty if the directory has no record that can be read. */
     static Optional<StartRecord> in(Path directory) {
-        try (InputStream in = Files.newInputStream(directory.resolve(RestoredPaths.START))) {
-            JsonFields json = JsonFields.parse(RestoredPaths.START, ByteBuffer.wrap(in.readNBytes(MOST_BYTES)));
+        try {
+ JsonFields json = JsonFields.parse(RestoredPaths.START, ByteBuffer.wrap(WholeFile.SMALL.bytes(directory.resolve(RestoredPaths.START))));
             return Optional.of(new StartRecord(
                     json.text("command"),
                     json.texts("words", word -> word),
