@@ -31,13 +31,14 @@ final class ArchivingAfterRestoreTest {
             Path tool = cluster.newFile("pgbackrest", new byte[0]);
             PostgresServer server = backedUp(cluster, "sh " + tool + " %p && ");
 
-            assertThat(started(0, cluster, server)).containsPattern("(?m)^archiving +works: 00000002.history is in repository \"local\"")
+            assertThat(started(0, cluster, server))
+                    .containsPattern("(?m)^archiving +works: 00000002.history is in repository \"local\"")
                     .doesNotContain("WARNING", SLOTS);
             server.stop();
 
             Files.delete(tool);
- ScratchDirectory.delete(server.dataDirectory());
- removeRenamed(cluster);
+            ScratchDirectory.delete(server.dataDirectory());
+            removeRenamed(cluster);
             assertThat(started(7, cluster, server))
                     .containsPattern("(?m)^WARNING +the server does not archive.*archive_command fails")
                     .contains("tidemark check", SLOTS);

@@ -41,7 +41,9 @@ final class FirstClientTest {
     private PostgresServer copy;
 
     FirstClientTest(TestEnvironment environment) {
-        cluster = System.getProperty("tidemark.pg_tde") == null ? Cluster.of(environment) : Cluster.encrypted(environment);
+        cluster = System.getProperty("tidemark.pg_tde") == null
+                ? Cluster.of(environment)
+                : Cluster.encrypted(environment);
     }
 
     @BeforeEach
@@ -61,7 +63,8 @@ final class FirstClientTest {
 
     private String[] restore(String... more) {
         List<String> words = new ArrayList<>(List.of(more));
-        words.addAll(List.of("--to", copy.dataDirectory().toString(), "--start", "--port", Integer.toString(copy.port())));
+        words.addAll(
+                List.of("--to", copy.dataDirectory().toString(), "--start", "--port", Integer.toString(copy.port())));
         words.addAll(List.of("--set", "cluster.prod.connection=" + cluster.connection(origin)));
         words.add("--pg-bin=" + cluster.postgres(cluster.major()).resolve("bin"));
         return words.toArray(String[]::new);
@@ -91,15 +94,23 @@ final class FirstClientTest {
     /** The catalog then says that the indexes were built in the order of numbers, by a library of another version. */
     private void backUpIndexesOfAnotherOrder(String... statements) throws SQLException {
         try (Connection session = origin.connect()) {
-            assumeTrue(text(session, "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'").equals("t"), "needs: a PostgreSQL with ICU");
+            assumeTrue(
+                    text(session, "SELECT count(*) > 1 FROM pg_collation WHERE collprovider = 'i'")
+                            .equals("t"),
+                    "needs: a PostgreSQL with ICU");
             execute(session, "CREATE COLLATION aged (provider = icu, locale = 'en-u-kn-true')");
             execute(session, "CREATE TABLE words (word text COLLATE aged PRIMARY KEY); INSERT INTO words " + WORDS);
-            execute(session, "CREATE TABLE letters (letter text COLLATE aged PRIMARY KEY); INSERT INTO letters VALUES ('a'), ('b')");
+            execute(
+                    session,
+                    "CREATE TABLE letters (letter text COLLATE aged PRIMARY KEY); INSERT INTO letters VALUES ('a'), ('b')");
             for (String statement : statements) {
                 execute(session, statement);
             }
-            execute(session, "UPDATE pg_collation SET collversion = '1.2', " + (cluster.major() < 17 ? "colliculocale" : "colllocale")
-                    + " = 'en' WHERE collname = 'aged'");
+            execute(
+                    session,
+                    "UPDATE pg_collation SET collversion = '1.2', "
+                            + (cluster.major() < 17 ? "colliculocale" : "colllocale")
+                            + " = 'en' WHERE collname = 'aged'");
         }
         cluster.backup(origin);
     }
@@ -107,10 +118,14 @@ final class FirstClientTest {
     private void requireRightIndex() throws SQLException {
         try (Connection session = copy.connect()) {
             execute(session, "SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off");
-            assertThat(text(session, "SELECT count(*) FROM (" + WORDS + ") all_ (one) WHERE EXISTS (SELECT FROM words WHERE word = one)"))
+            assertThat(text(
+                            session,
+                            "SELECT count(*) FROM (" + WORDS
+                                    + ") all_ (one) WHERE EXISTS (SELECT FROM words WHERE word = one)"))
                     .isEqualTo("20000");
             assertThat(text(session, "SELECT count(*) FROM words")).isEqualTo("20000");
-            assertThat(text(session, "SELECT collversion FROM pg_collation WHERE collname = 'aged'")).isNotEqualTo("1.2");
+            assertThat(text(session, "SELECT collversion FROM pg_collation WHERE collname = 'aged'"))
+                    .isNotEqualTo("1.2");
         }
     }
 
@@ -131,12 +146,15 @@ final class FirstClientTest {
                 "INSERT INTO words VALUES ('b1')",
                 "UPDATE pg_index SET indisunique = true WHERE indexrelid = 'words_pkey'::regclass");
 
-        assertThat(cluster.fails(7, "restore", restore())).contains("stays closed", "words_pkey", "delete the duplicates", "--open-at-once");
+        assertThat(cluster.fails(7, "restore", restore()))
+                .contains("stays closed", "words_pkey", "delete the duplicates", "--open-at-once");
         Cluster.kill(copy);
         assertThat(cluster.fails(7, "restore", restore())).contains("stays closed");
         assertThatThrownBy(copy::connect).hasMessageContaining("stays closed until tidemark restore has finished");
 
-        psql("-c", "SET enable_indexscan = off; SET enable_bitmapscan = off; DELETE FROM words WHERE ctid = (SELECT max(ctid) FROM words WHERE word = 'b1')");
+        psql(
+                "-c",
+                "SET enable_indexscan = off; SET enable_bitmapscan = off; DELETE FROM words WHERE ctid = (SELECT max(ctid) FROM words WHERE word = 'b1')");
         cluster.run("restore", restore());
         requireRightIndex();
     }
@@ -153,37 +171,60 @@ final class FirstClientTest {
 
     @Test
     void productionWithAnotherDefaultCollation_needsStart() throws Exception {
-        backUpIndexesOfAnotherOrder("CREATE DATABASE aged TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'de' COLLATION_VERSION '1.2'");
+        backUpIndexesOfAnotherOrder(
+                "CREATE DATABASE aged TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'de' COLLATION_VERSION '1.2'");
         String[] plan = {
-            "--to=" + copy.dataDirectory(), "--same-cluster", "--dry-run",
-            "--set=cluster.prod.rehearse.pg-bin=" + cluster.postgres(cluster.major()).resolve("bin")
+            "--to=" + copy.dataDirectory(),
+            "--same-cluster",
+            "--dry-run",
+            "--set=cluster.prod.rehearse.pg-bin="
+                    + cluster.postgres(cluster.major()).resolve("bin")
         };
 
-        assertThat(cluster.fails(8, "restore", plan)).contains("database aged (version 1.2, here ", "--start", "--open-at-once");
-        cluster.run("restore", Stream.concat(Stream.of(plan), Stream.of("--open-at-once")).toArray(String[]::new));
+        assertThat(cluster.fails(8, "restore", plan))
+                .contains("database aged (version 1.2, here ", "--start", "--open-at-once");
+        cluster.run(
+                "restore",
+                Stream.concat(Stream.of(plan), Stream.of("--open-at-once")).toArray(String[]::new));
     }
 
     /** The origin reaches itself through a foreign partition, and subscribes to itself. */
     private void backUpConnections() throws SQLException, IOException {
-        String password = Files.readString(cluster.directory().resolve("password")).strip();
+        String password =
+                Files.readString(cluster.directory().resolve("password")).strip();
         try (Connection session = origin.connect()) {
             String user = text(session, "SELECT current_user");
-            execute(session, "CREATE EXTENSION postgres_fdw; CREATE EXTENSION dblink; CREATE TABLE old_orders AS SELECT 1 AS id, 10 AS total");
-            execute(session, "CREATE SERVER archive FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '" + origin.port() + "', dbname 'postgres')");
-            execute(session, "CREATE USER MAPPING FOR PUBLIC SERVER archive OPTIONS (user '" + user + "', password '" + password + "')");
-            execute(session, PgTde.UNENFORCED + "CREATE TABLE orders (id int, total int) PARTITION BY RANGE (id);"
-                    + " CREATE FOREIGN TABLE far PARTITION OF orders DEFAULT SERVER archive OPTIONS (table_name 'old_orders')");
+            execute(
+                    session,
+                    "CREATE EXTENSION postgres_fdw; CREATE EXTENSION dblink; CREATE TABLE old_orders AS SELECT 1 AS id, 10 AS total");
+            execute(
+                    session,
+                    "CREATE SERVER archive FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '"
+                            + origin.port() + "', dbname 'postgres')");
+            execute(
+                    session,
+                    "CREATE USER MAPPING FOR PUBLIC SERVER archive OPTIONS (user '" + user + "', password '" + password
+                            + "')");
+            execute(
+                    session,
+                    PgTde.UNENFORCED + "CREATE TABLE orders (id int, total int) PARTITION BY RANGE (id);"
+                            + " CREATE FOREIGN TABLE far PARTITION OF orders DEFAULT SERVER archive OPTIONS (table_name 'old_orders')");
             execute(session, "CREATE PUBLICATION changes");
             execute(session, "SELECT pg_create_logical_replication_slot('to_shop', 'pgoutput')");
-            execute(session, "CREATE SUBSCRIPTION to_shop CONNECTION 'host=127.0.0.1 port=" + origin.port() + " dbname=postgres user=" + user
-                    + " password=" + password + "' PUBLICATION changes WITH (connect = false)");
+            execute(
+                    session,
+                    "CREATE SUBSCRIPTION to_shop CONNECTION 'host=127.0.0.1 port=" + origin.port()
+                            + " dbname=postgres user=" + user + " password=" + password
+                            + "' PUBLICATION changes WITH (connect = false)");
         }
         cluster.backup(origin);
     }
 
     private String ofOrigin() throws SQLException {
         try (Connection session = origin.connect()) {
-            return text(session, "SELECT total || ' ' || (SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'to_shop') FROM old_orders");
+            return text(
+                    session,
+                    "SELECT total || ' ' || (SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'to_shop') FROM old_orders");
         }
     }
 
@@ -197,9 +238,11 @@ final class FirstClientTest {
 
         String said = restoredBeside("UPDATE orders SET total = 0", words);
 
-        assertThat(said.replaceAll("\\s+", " ")).contains("server archive in postgres", "subscription to_shop in postgres", "tidemark.connect.sql");
+        assertThat(said.replaceAll("\\s+", " "))
+                .contains("server archive in postgres", "subscription to_shop in postgres", "tidemark.connect.sql");
         try (Connection session = copy.connect()) {
-            assertThatThrownBy(() -> execute(session, "UPDATE orders SET total = 0")).hasMessageContaining("disconnected-by-tidemark");
+            assertThatThrownBy(() -> execute(session, "UPDATE orders SET total = 0"))
+                    .hasMessageContaining("disconnected-by-tidemark");
             assertThatThrownBy(() -> execute(session, "SELECT dblink_exec('archive', 'DELETE FROM old_orders')"))
                     .hasMessageContaining("disconnected-by-tidemark");
             execute(session, "BEGIN; DROP SUBSCRIPTION to_shop; ROLLBACK");
@@ -209,7 +252,8 @@ final class FirstClientTest {
         psql("-f", copy.dataDirectory().resolve("tidemark.connect.sql").toString());
         try (Connection session = copy.connect()) {
             execute(session, "UPDATE orders SET total = 20");
-            assertThat(text(session, "SELECT subslotname FROM pg_subscription WHERE subconninfo ~ '^host=127'")).isEqualTo("to_shop");
+            assertThat(text(session, "SELECT subslotname FROM pg_subscription WHERE subconninfo ~ '^host=127'"))
+                    .isEqualTo("to_shop");
         }
         assertThat(ofOrigin()).isEqualTo("20 1");
     }
@@ -220,12 +264,22 @@ final class FirstClientTest {
         Path dump = cluster.newDirectory("dump").resolve("shop.dump");
 
         cluster.run(
-                "extract", "--latest", "--database=postgres", "--load-as=beside", "--out=" + dump, "--allow-plaintext-file",
-                "--scratch=" + cluster.newDirectory("scratch"), "--pg-bin=" + cluster.postgres(cluster.major()).resolve("bin"),
-                "--pg-dump=" + cluster.clients().resolve("pg_dump"), "--set=cluster.prod.connection=" + cluster.connection(origin));
+                "extract",
+                "--latest",
+                "--database=postgres",
+                "--load-as=beside",
+                "--out=" + dump,
+                "--allow-plaintext-file",
+                "--scratch=" + cluster.newDirectory("scratch"),
+                "--pg-bin=" + cluster.postgres(cluster.major()).resolve("bin"),
+                "--pg-dump=" + cluster.clients().resolve("pg_dump"),
+                "--set=cluster.prod.connection=" + cluster.connection(origin));
 
         assertThat(cluster.programs()
-                        .run(List.of(cluster.clients().resolve("pg_restore").toString(), "-f-", dump.toString()), cluster.directory(), Duration.ofMinutes(1))
+                        .run(
+                                List.of(cluster.clients().resolve("pg_restore").toString(), "-f-", dump.toString()),
+                                cluster.directory(),
+                                Duration.ofMinutes(1))
                         .output())
                 .contains("slot_name = NONE", "hostaddr 'disconnected-by-tidemark'");
     }

@@ -32,7 +32,9 @@ final class TodaysConfigurationTest {
     private Path data;
 
     TodaysConfigurationTest(TestEnvironment environment) {
-        cluster = System.getProperty("tidemark.pg_tde") == null ? Cluster.of(environment) : Cluster.encrypted(environment);
+        cluster = System.getProperty("tidemark.pg_tde") == null
+                ? Cluster.of(environment)
+                : Cluster.encrypted(environment);
     }
 
     /** The backup is from the weeks in which another tool archived too. */
@@ -90,8 +92,10 @@ final class TodaysConfigurationTest {
         assertThat(restore.exit()).as(restore.said()).isZero();
         assertThat(restore.said()).contains("archiving   works");
         try (Connection session = server.connect()) {
-            assertThat(text(session, "SELECT auth_method FROM pg_hba_file_rules WHERE user_name = '{intern}'")).isEqualTo("reject");
-            assertThat(text(session, "SELECT current_setting('work_mem') || current_setting('temp_buffers')")).isEqualTo("4MB9MB");
+            assertThat(text(session, "SELECT auth_method FROM pg_hba_file_rules WHERE user_name = '{intern}'"))
+                    .isEqualTo("reject");
+            assertThat(text(session, "SELECT current_setting('work_mem') || current_setting('temp_buffers')"))
+                    .isEqualTo("4MB9MB");
             assertThat(text(session, "SELECT count(*) FROM orders")).isEqualTo("1");
         }
         assertThat(data.resolve("server.crt")).hasContent("renewed");
@@ -123,7 +127,9 @@ final class TodaysConfigurationTest {
         }
         Path file = etc.resolve("postgresql.conf");
         Files.writeString(file, "hba_file = '" + etc + "/pg_hba.conf'\n", StandardOpenOption.APPEND);
-        write("postmaster.opts", Files.readString(data.resolve("postmaster.opts")).strip() + " \"-c\" \"config_file=" + file + "\"\n");
+        write(
+                "postmaster.opts",
+                Files.readString(data.resolve("postmaster.opts")).strip() + " \"-c\" \"config_file=" + file + "\"\n");
 
         requireTodays(started("--in-place"));
     }

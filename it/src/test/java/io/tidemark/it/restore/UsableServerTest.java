@@ -56,7 +56,8 @@ final class UsableServerTest {
             Files.delete(library);
 
             String login = "cluster.prod.connection=" + cluster.connection(origin);
-            plan = cluster.run("restore", "--in-place", "--dry-run", "--open-at-once").output();
+            plan = cluster.run("restore", "--in-place", "--dry-run", "--open-at-once")
+                    .output();
             broken = start("--to", cluster.newDirectory("broken").toString(), "--set", login);
             brokenRuns = cluster.serverOn("broken").isRunning();
             cluster.destroy(cluster.serverOn("broken"));

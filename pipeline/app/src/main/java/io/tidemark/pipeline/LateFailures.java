@@ -35,7 +35,8 @@ final class LateFailures implements Consumer<Throwable> {
     public void accept(Throwable late) {
         Throwable failure = Exceptions.unwrap(late);
         // An operation wipes its keys when it ends, and does not wait for the steps that it has cancelled.
-        if (!(failure instanceof Detour || failure instanceof SecretBytes.Wiped) && ExitCode.of(failure) == ExitCode.BUG) {
+        if (!(failure instanceof Detour || failure instanceof SecretBytes.Wiped)
+                && ExitCode.of(failure) == ExitCode.BUG) {
             bugs.accept(late);
         }
     }

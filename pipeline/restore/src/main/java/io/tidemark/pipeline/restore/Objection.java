@@ -28,7 +28,10 @@ public record Objection(Kind kind, TidemarkException refusal) {
 
         /** Whether a plan that is only shown fails too. */
         boolean stopsADryRun() {
-            return this == REPOSITORY_LEFT || this == INVALID_DATABASE || this == COPY_IN_OWN_DIRECTORY || this == OTHER_COLLATION;
+            return this == REPOSITORY_LEFT
+                    || this == INVALID_DATABASE
+                    || this == COPY_IN_OWN_DIRECTORY
+                    || this == OTHER_COLLATION;
         }
     }
 }

@@ -32,7 +32,8 @@ final class RoleObjections {
                 new RefusedForSafety(
                         "'" + own + "' is the data directory of cluster " + cluster.name()
                                 + ", and a copy there would run on its port without archiving",
-                        "say which you mean. For production: " + command.offer(List.of(new OwnCommand.Option("--same-cluster", null)))
+                        "say which you mean. For production: "
+                                + command.offer(List.of(new OwnCommand.Option("--same-cluster", null)))
                                 + ". For a copy, add --as-copy")));
     }
 

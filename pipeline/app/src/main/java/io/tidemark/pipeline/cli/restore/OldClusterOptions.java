@@ -41,7 +41,8 @@ final class OldClusterOptions {
 
     @Option(
             names = "--config-of-backup",
-            description = "With --in-place or --delta: take the backup's configuration files and certificates, instead of keeping the cluster's.")
+            description =
+                    "With --in-place or --delta: take the backup's configuration files and certificates, instead of keeping the cluster's.")
     boolean configOfBackup;
 
     OldCluster said(Path workingDirectory, Destination.Onto onto, List<String> databases) {

@@ -259,7 +259,8 @@ public final class RestoreCommand implements Verb, GroupedOptions {
         RestoreRequest request = allowIncompleteBackup ? plain.with(plain.goal().allowingIncomplete()) : plain;
         request = request.typedAs(typed(request));
         starting.start |= instant.isAsked && request.destination().standby() == null;
-        ServerStart start = starting.of(context, request, startCommand(), new ServerStart.Wishes(typed(), starting.opensAtOnce, takeOver));
+        ServerStart start = starting.of(
+                context, request, startCommand(), new ServerStart.Wishes(typed(), starting.opensAtOnce, takeOver));
         RootExpectation expected = root == null ? null : expectation(root);
         UndoneStatement statement = asked.before(times);
         TargetOptions.remarkOn(statement, context.console());
@@ -396,11 +397,9 @@ public final class RestoreCommand implements Verb, GroupedOptions {
             report.println("next        Patroni starts the server");
         } else {
             RestoreText.showStart(report, done.plan(), command);
- }
- Optional.ofNullable(outcome).ifPresent(ServerStart.Outcome::requireNoFault);
+        }
+        Optional.ofNullable(outcome).ifPresent(ServerStart.Outcome::requireNoFault);
     }
-
-
 
     static RootExpectation expectation(String root) {
         try {

@@ -31,9 +31,11 @@ final class RestoreOptions {
                     "The backup and the WAL",
                     "backup repository timeline system-identifier branch repository-as-of database allow-incomplete-backup"),
             new GroupedOptions.Group(
-                    "The restored server", "same-cluster as-copy with-config config-dir tablespace-map pg-bin port log open-at-once"),
+                    "The restored server",
+                    "same-cluster as-copy with-config config-dir tablespace-map pg-bin port log open-at-once"),
             new GroupedOptions.Group(
-                    "Over an old cluster", "wal-from without-old-wal assume-stopped empty-other-databases config-of-backup"),
+                    "Over an old cluster",
+                    "wal-from without-old-wal assume-stopped empty-other-databases config-of-backup"),
             new GroupedOptions.Group("Instant recovery", "instant no-fill without-claim"),
             new GroupedOptions.Group("With --standby", "primary slot"),
             new GroupedOptions.Group("Disaster recovery", "take-over root trust-saved despite-notice"),
@@ -133,7 +135,8 @@ final class RestoreOptions {
             requirePromotion();
         }
         if (asCopy && (sameCluster || inPlace || standby.standby)) {
-            throw new UsageError("--as-copy cannot be used with --same-cluster, --in-place or --standby", "give one of them");
+            throw new UsageError(
+                    "--as-copy cannot be used with --same-cluster, --in-place or --standby", "give one of them");
         }
         RestoreRequest copy = target.request(workingDirectory, times);
         if (action != null

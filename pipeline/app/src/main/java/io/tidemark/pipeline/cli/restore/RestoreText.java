@@ -71,8 +71,7 @@ record RestoreText(boolean verbose) {
     static void showStart(Output report, RestorePlan plan, String command) {
         Destination destination = plan.request().destination();
         if (destination.lineage() == Destination.Lineage.SAME_CLUSTER && destination.standby() == null) {
-            report.println(
-                    "note        when the server is promoted, prove that it archives: `tidemark check`");
+            report.println("note        when the server is promoted, prove that it archives: `tidemark check`");
         }
         report.println("next        start PostgreSQL, which "
                 + (plan.request().destination().standby() == null ? "recovers to the target:" : "stays a standby:"));

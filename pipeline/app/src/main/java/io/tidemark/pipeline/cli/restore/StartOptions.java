@@ -61,7 +61,8 @@ final class StartOptions {
 
     @Option(
             names = "--open-at-once",
-            description = "Let clients in without a check of the indexes, even if this host has another version of their collation.")
+            description =
+                    "Let clients in without a check of the indexes, even if this host has another version of their collation.")
     boolean opensAtOnce;
 
     /** Whether the server is only brought to its target, in private, and stopped again. */
@@ -92,7 +93,8 @@ final class StartOptions {
                 programs(context),
                 port,
                 log == null ? null : OptionText.path("--log", context.workingDirectory(), log),
-                briefly ? ServerStart.Stay.UNTIL_PROMOTED : ServerStart.Stay.RUNNING, wishes);
+                briefly ? ServerStart.Stay.UNTIL_PROMOTED : ServerStart.Stay.RUNNING,
+                wishes);
     }
 
     ServerPrograms programs(CommandContext context) {
@@ -106,14 +108,21 @@ final class StartOptions {
 
     static ServerStart.Means means(CommandContext context) {
         return new ServerStart.Means(
-                new ServerStart.Access(context.site().postgres(), Objects.toString(context.cluster().connection(), ""), System.getenv()),
+                new ServerStart.Access(
+                        context.site().postgres(),
+                        Objects.toString(context.cluster().connection(), ""),
+                        System.getenv()),
                 new ArchiveProof(() -> required(context), context.files()),
                 context.clock(),
                 context.files(),
                 new ServerStart.Shown() {
                     @Override
                     public <T> T during(String what, Function<Progress, T> steps) {
-                        ProgressLine progress = new ProgressLine(what, context.console(), context.clock(), context.site().cpu());
+                        ProgressLine progress = new ProgressLine(
+                                what,
+                                context.console(),
+                                context.clock(),
+                                context.site().cpu());
                         return progress.shownDuring(() -> steps.apply(progress));
                     }
                 });

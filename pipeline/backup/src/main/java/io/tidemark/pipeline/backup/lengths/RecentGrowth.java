@@ -33,7 +33,8 @@ public record RecentGrowth(@Nullable List<Length> grown) {
     private static final int AT_ONCE = 16;
 
     /** @param listed the directory of WAL in which the backup ends */
-    public static Mono<RecentGrowth> read(SealedObjects objects, Header backup, Baseline baseline, List<StoredObject> listed) {
+    public static Mono<RecentGrowth> read(
+            SealedObjects objects, Header backup, Baseline baseline, List<StoredObject> listed) {
         Header sound = baseline.sound();
         if (sound == null || !sound.timeline().equals(backup.timeline())) {
             return Mono.just(UNKNOWN);
@@ -52,9 +53,11 @@ public record RecentGrowth(@Nullable List<Length> grown) {
         if (between.count(size) > Suspects.NEWEST_SEGMENTS) {
             return Mono.just(UNKNOWN);
         }
-        StoredSegments stored = WalView.archived(objects, backup.cluster().systemIdentifier()).knowing(listed);
+        StoredSegments stored =
+                WalView.archived(objects, backup.cluster().systemIdentifier()).knowing(listed);
         return Flux.fromStream(() -> between.names(size, LogSpan.Order.OLDEST_FIRST))
-                .transform(sideBySide(segment -> stored.find(segment).onErrorComplete(Unreadable::isAboutOneObject), AT_ONCE))
+                .transform(sideBySide(
+                        segment -> stored.find(segment).onErrorComplete(Unreadable::isAboutOneObject), AT_ONCE))
                 .flatMapIterable(form -> LogFactsField.of(form.facts())
                         .map(facts -> facts.changed().lengths().grown())
                         .orElse(List.of()))
@@ -64,6 +67,7 @@ public record RecentGrowth(@Nullable List<Length> grown) {
 
     /** Whether each relation is at least as long as in the sound backup, and as it has grown since. */
     boolean fits(RelationSizes sizes, Baseline baseline) {
-        return grown != null && Stream.concat(grown.stream(), baseline.sizes().all()).noneMatch(sizes::isShorterThan);
+        return grown != null
+                && Stream.concat(grown.stream(), baseline.sizes().all()).noneMatch(sizes::isShorterThan);
     }
 }

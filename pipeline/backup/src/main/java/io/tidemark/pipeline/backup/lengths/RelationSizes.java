@@ -83,7 +83,10 @@ public final class RelationSizes {
         return sorted().entrySet().stream()
                 .flatMap(database -> Arrays.stream(database.getValue())
                         .map(value -> value >>> Integer.SIZE)
-                        .mapToObj(file -> new Length(database.getKey(), file, pages(database.getKey(), file).orElse(0))));
+                        .mapToObj(file -> new Length(
+                                database.getKey(),
+                                file,
+                                pages(database.getKey(), file).orElse(0))));
     }
 
     private synchronized Map<Long, long[]> sorted() {

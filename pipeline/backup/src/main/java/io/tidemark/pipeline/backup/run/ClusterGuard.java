@@ -80,8 +80,8 @@ public final class ClusterGuard implements KnownKeyFiles {
     }
 
     void know(RecentGrowth growth) {
- recent = growth;
- }
+        recent = growth;
+    }
 
     /** Notes a link that the backup has skipped, although PostgreSQL's own files are behind it. Any thread may call this. */
     void hides(FilePath link) {

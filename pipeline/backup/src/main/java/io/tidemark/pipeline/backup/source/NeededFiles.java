@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 
 /** Finds the files that a server needs besides those whose names all servers share, so that {@code backup.exclude} cannot name them. */
 public final class NeededFiles {
-    
 
     private NeededFiles() {}
 

@@ -339,7 +339,8 @@ public final class OnlineBackup {
             SoundRecords sound = new SoundRecords(header, span);
             awaitDone(together(
                     run.readAhead(header, arrival.lastListed(targets.remaining().get(0))),
-                    targets.require(target -> together(requireOwnWal(target), sound.requireIn(target, arrival.lastListed(target))))));
+                    targets.require(target ->
+                            together(requireOwnWal(target), sound.requireIn(target, arrival.lastListed(target))))));
             judgeTornPages();
         }
 

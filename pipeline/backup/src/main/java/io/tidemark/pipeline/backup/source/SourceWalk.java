@@ -155,7 +155,7 @@ final class SourceWalk implements AutoCloseable {
         for (TablespaceSource tablespace : source.tablespaces()) {
             if (tablespace.link().equals(path)) {
                 if (Files.isDirectory(tablespace.content())) {
- levels.push(OpenDirectory.ofOne(path, tablespace.content()));
+                    levels.push(OpenDirectory.ofOne(path, tablespace.content()));
                 }
                 return new SourceLink(path, stat, LinkTarget.of(tablespace.location()));
             }

@@ -29,7 +29,13 @@ public final class ServerConfiguration {
 
     /** The settings that name certificates and similar files. Source: PostgreSQL 18, Connection Settings. */
     public static final List<String> CERTIFICATES = List.of(
-            "ssl_cert_file", "ssl_key_file", "ssl_ca_file", "ssl_crl_file", "ssl_crl_dir", "ssl_dh_params_file", "hosts_file");
+            "ssl_cert_file",
+            "ssl_key_file",
+            "ssl_ca_file",
+            "ssl_crl_file",
+            "ssl_crl_dir",
+            "ssl_dh_params_file",
+            "hosts_file");
 
     private static final int MOST_BYTES = 1 << 20;
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";

@@ -215,8 +215,9 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
         List<Disconnection> all = Disconnection.forDump(session);
         if (!all.isEmpty()) {
             Disconnection.carryOut(session, all);
-            notes.add(ServerEncoding.shown("foreign servers lead nowhere in the new database, and subscriptions have no slot. If it is to replace its origin, run there: "
-                    + all.stream().map(one -> one.mend() + ";").collect(Collectors.joining(" "))));
+            notes.add(ServerEncoding.shown(
+                    "foreign servers lead nowhere in the new database, and subscriptions have no slot. If it is to replace its origin, run there: "
+                            + all.stream().map(one -> one.mend() + ";").collect(Collectors.joining(" "))));
         }
     }
 

@@ -81,7 +81,8 @@ public record ArchiveProof(Supplier<Map<String, ObjectStore>> repositories, Sche
                         + " s. Read its log, and run `tidemark check`")));
         return fault.orElseGet(() -> within(
                 PATIENCE,
-                () -> lookedUp(ObjectNames.history(DataDirectorySystem.read(data).orElseThrow(), timeline), file),
+                () -> lookedUp(
+                        ObjectNames.history(DataDirectorySystem.read(data).orElseThrow(), timeline), file),
                 () -> unknown("a repository does not answer. Run `tidemark check`")));
     }
 

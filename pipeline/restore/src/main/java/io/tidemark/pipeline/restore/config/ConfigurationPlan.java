@@ -47,7 +47,8 @@ public record ConfigurationPlan(
 
     /** Returns a plan that writes nothing. */
     public static ConfigurationPlan none(Path root) {
-        return new ConfigurationPlan(root, new TreeMap<>(), new TreeSet<>(), null, null, List.of(), null, PresentConfiguration.NONE);
+        return new ConfigurationPlan(
+                root, new TreeMap<>(), new TreeSet<>(), null, null, List.of(), null, PresentConfiguration.NONE);
     }
 
     /** Returns the same plan for a server that keeps these files. What the plan says about the backup's {@code postgresql.conf} may no longer hold then. */
@@ -56,8 +57,17 @@ public record ConfigurationPlan(
             return this;
         }
         List<String> all = new ArrayList<>(kept.settings() == null ? notes : List.of());
-        all.add("the cluster keeps today's configuration files; " + OldCluster.Consent.CONFIG_OF_BACKUP + " takes those of the backup");
-        return new ConfigurationPlan(base, files, directories, kept.settings() == null ? settings : kept.settings(), settingsFile, all, debian, kept);
+        all.add("the cluster keeps today's configuration files; " + OldCluster.Consent.CONFIG_OF_BACKUP
+                + " takes those of the backup");
+        return new ConfigurationPlan(
+                base,
+                files,
+                directories,
+                kept.settings() == null ? settings : kept.settings(),
+                settingsFile,
+                all,
+                debian,
+                kept);
     }
 
     /** Whether the restored directory gets a {@code postgresql.auto.conf} from the backup or from the old cluster. */

@@ -126,7 +126,8 @@ public final class ConfigurationPlanner {
                 settings,
                 isNew ? places.of(places.settingsFile()) : null,
                 notes,
-                places.makesDebianCluster() ? debian(copy, settings, autoConf) : null, PresentConfiguration.NONE);
+                places.makesDebianCluster() ? debian(copy, settings, autoConf) : null,
+                PresentConfiguration.NONE);
     }
 
     /** Returns null if {@code pg_ctlcluster} cannot find the data directory. */
@@ -185,7 +186,14 @@ public final class ConfigurationPlanner {
                 include -> isMissing(restored, include),
                 known.files().size() > restored.files().size() ? ", or restore with --with-config" : "");
         return new ConfigurationPlan(
-                root, new TreeMap<>(), new TreeSet<>(), flat(restored, first, Member::text, 0), null, notes, null, PresentConfiguration.NONE);
+                root,
+                new TreeMap<>(),
+                new TreeSet<>(),
+                flat(restored, first, Member::text, 0),
+                null,
+                notes,
+                null,
+                PresentConfiguration.NONE);
     }
 
     private static boolean isMissing(StoredConfiguration known, Include include) {

@@ -66,11 +66,20 @@ final class ConfigurationWalk {
         if (hasMoved) {
             names.add(RestoredPaths.CONF);
         }
-        RoleSettings.Was was = Files.exists(RestoredPaths.STANDBY_SIGNAL.under(cluster)) ? RoleSettings.Was.STANDBY : RoleSettings.Was.OTHER;
+        RoleSettings.Was was = Files.exists(RestoredPaths.STANDBY_SIGNAL.under(cluster))
+                ? RoleSettings.Was.STANDBY
+                : RoleSettings.Was.OTHER;
         return new PresentConfiguration(
                 names,
-                hasMoved ? today : names.contains(RestoredPaths.CONF) ? ConfigurationPlanner.textOf(RestoredPaths.CONF.under(cluster)) : null,
-                names.contains(RestoredPaths.AUTO_CONF) ? new RoleSettings(destination, today, origin).fit(WholeFile.SETTINGS.text(autoConf), was) : null, hasMoved);
+                hasMoved
+                        ? today
+                        : names.contains(RestoredPaths.CONF)
+                                ? ConfigurationPlanner.textOf(RestoredPaths.CONF.under(cluster))
+                                : null,
+                names.contains(RestoredPaths.AUTO_CONF)
+                        ? new RoleSettings(destination, today, origin).fit(WholeFile.SETTINGS.text(autoConf), was)
+                        : null,
+                hasMoved);
     }
 
     private Path now(Path path) {
@@ -86,7 +95,8 @@ final class ConfigurationWalk {
         if (Files.isDirectory(path)) {
             keep(path);
             try (Stream<Path> files = Files.list(path)) {
-                for (Path file : files.filter(one -> Includes.isReadInDirectory(String.valueOf(one.getFileName()))).toList()) {
+                for (Path file : files.filter(one -> Includes.isReadInDirectory(String.valueOf(one.getFileName())))
+                        .toList()) {
                     add(file, syntax);
                 }
             }
@@ -98,14 +108,14 @@ final class ConfigurationWalk {
         }
         for (Includes.Include include : Includes.in(path, text, syntax)) {
             Path included = now(include.path());
-            if (include.kind() == Includes.Kind.FILE_IF_EXISTS && cluster.equals(included.getParent()) && Files.notExists(included, LinkOption.NOFOLLOW_LINKS)) {
+            if (include.kind() == Includes.Kind.FILE_IF_EXISTS
+                    && cluster.equals(included.getParent())
+                    && Files.notExists(included, LinkOption.NOFOLLOW_LINKS)) {
                 names.add(FilePath.nameOf(included));
             }
             add(included, syntax);
         }
     }
-
-
 
     /** Keeps the entry at the top that holds a path, and the one that holds its target. A restore keeps links anyway. */
     private void keep(Path path) throws IOException {
@@ -116,7 +126,9 @@ final class ConfigurationWalk {
             if (one.startsWith(cluster) && !one.equals(cluster)) {
                 Path top = cluster.resolve(cluster.relativize(one).getName(0));
                 FilePath name = FilePath.nameOf(top);
-                if (!Files.isSymbolicLink(top) && RestoredPaths.isFromBackup(name) && !OF_DATA.matcher(name.name()).matches()) {
+                if (!Files.isSymbolicLink(top)
+                        && RestoredPaths.isFromBackup(name)
+                        && !OF_DATA.matcher(name.name()).matches()) {
                     names.add(name);
                 }
             }

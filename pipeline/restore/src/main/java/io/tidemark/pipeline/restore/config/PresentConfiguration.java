@@ -29,8 +29,13 @@ import org.jspecify.annotations.Nullable;
  * @param autoConf the text with which {@code postgresql.auto.conf} begins; null unless that file is kept
  * @param hasMoved whether {@code postgresql.conf} has left the data directory since the backup
  */
-public record PresentConfiguration(Set<FilePath> names, @Nullable String settings, @Nullable String autoConf, boolean hasMoved) {
-    public static final PresentConfiguration NONE = new PresentConfiguration(Set.of(), null, null, /* hasMoved= */ false);
+public record PresentConfiguration(
+        Set<FilePath> names,
+        @Nullable String settings,
+        @Nullable String autoConf,
+        boolean hasMoved) {
+    public static final PresentConfiguration NONE =
+            new PresentConfiguration(Set.of(), null, null, /* hasMoved= */ false);
 
     /**
      * Looks at the old cluster. Staging keeps nothing, because a refresh gives it the settings of its origin. Blocks.
@@ -74,7 +79,12 @@ public record PresentConfiguration(Set<FilePath> names, @Nullable String setting
 
     private static void copy(Path entry, Path to) throws IOException {
         if (!Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
-            Files.copy(entry, to, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+            Files.copy(
+                    entry,
+                    to,
+                    StandardCopyOption.REPLACE_EXISTING,
+                    StandardCopyOption.COPY_ATTRIBUTES,
+                    LinkOption.NOFOLLOW_LINKS);
         }
         if (!Files.isSymbolicLink(to)) {
             SafeDirectory.sync(to);

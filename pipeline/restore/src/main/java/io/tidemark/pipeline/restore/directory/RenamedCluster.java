@@ -111,7 +111,9 @@ public final class RenamedCluster {
     /** Returns the cluster that a restore has renamed last, unless that was before a time. */
     public static Optional<Path> renamedSince(Path root, Instant time) throws IOException {
         String since = root.getFileName() + "." + OLD + stamp(time);
-        return renamedFrom(root).stream().findFirst().filter(old -> String.valueOf(old.getFileName()).compareTo(since) >= 0);
+        return renamedFrom(root).stream()
+                .findFirst()
+                .filter(old -> String.valueOf(old.getFileName()).compareTo(since) >= 0);
     }
 
     /** @throws RefusedForSafety if the directory cannot be renamed; the hint says what can be done instead */

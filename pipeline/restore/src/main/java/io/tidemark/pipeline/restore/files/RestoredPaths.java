@@ -60,7 +60,7 @@ public final class RestoredPaths {
             RestoredTimeline.FILE,
             ProvidedWal.FILE,
             StoredConfiguration.NAME,
- START);
+            START);
 
     private RestoredPaths() {}
 

@@ -69,18 +69,24 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
         String collations = changed.stream().map(row -> text(row, 0)).collect(Collectors.joining(",", "{", "}"));
         List<Index> all = rows(INDEXES.formatted(collations)).stream()
                 .map(row -> new Index(
-                        Long.parseLong(text(row, 0)), text(row, 1), text(row, 2).equals("t"), text(row, 3).equals("t"), Long.parseLong(text(row, 4))))
+                        Long.parseLong(text(row, 0)),
+                        text(row, 1),
+                        text(row, 2).equals("t"),
+                        text(row, 3).equals("t"),
+                        Long.parseLong(text(row, 4))))
                 .toList();
         progress.expect(all.stream().mapToLong(Index::bytes).sum());
         rows(String.format(Locale.ROOT, IN_MEMORY, memoryKiB()));
         List<Index> failing = failing(all);
         failing.forEach(this::rebuild);
         List<String> notes = new ArrayList<>(List.of("in database " + database + ", the version has changed of "
-                + shown(changed.stream().map(row -> text(row, 1))) + ": " + failing.size() + " of " + all.size() + " indexes had to be rebuilt"
+                + shown(changed.stream().map(row -> text(row, 1))) + ": " + failing.size() + " of " + all.size()
+                + " indexes had to be rebuilt"
                 + (failing.isEmpty() ? "" : ": " + shown(failing.stream().map(Index::name)))));
         List<Row> partitioned = rows(PARTITIONED.formatted(collations));
         if (!partitioned.isEmpty()) {
-            notes.add("in database " + database + ", rows may be in the wrong partition of " + shown(partitioned.stream().map(row -> text(row, 0)))
+            notes.add("in database " + database + ", rows may be in the wrong partition of "
+                    + shown(partitioned.stream().map(row -> text(row, 0)))
                     + ", because these tables are split by ranges of such text");
         }
         changed.forEach(row -> rows(text(row, 2)));
@@ -96,13 +102,17 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
     private List<Index> failing(List<Index> all) {
         rows("BEGIN; SET LOCAL session_replication_role = replica");
         String schema = succeeds("CREATE EXTENSION IF NOT EXISTS amcheck SCHEMA pg_catalog")
-                ? text(rows("SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'amcheck'").get(0), 0)
+                ? text(
+                        rows("SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'amcheck'")
+                                .get(0),
+                        0)
                 : null;
         List<Index> failing = new ArrayList<>();
         for (Index index : all) {
             if (schema != null
                     && index.isBtree()
-                    && succeeds("SELECT " + schema + ".bt_index_check(" + index.oid() + "::regclass, " + index.hasExpression() + ")")) {
+                    && succeeds("SELECT " + schema + ".bt_index_check(" + index.oid() + "::regclass, "
+                            + index.hasExpression() + ")")) {
                 progress.advance(index.bytes());
             } else {
                 failing.add(index);
@@ -129,13 +139,15 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
         } catch (PostgresFailed failure) {
             String remedy = switch (failure.sqlState().orElse("")) {
                 case "23505" -> "delete the duplicates";
-                case "53400" -> "raise maintenance_work_mem with ALTER SYSTEM and reload, because pg_tde would not encrypt the temporary files of this sort";
+                case "53400" ->
+                    "raise maintenance_work_mem with ALTER SYSTEM and reload, because pg_tde would not encrypt the temporary files of this sort";
                 case "55P03" -> "end the prepared transaction that locks its table";
                 default -> "remove the cause, or drop the index";
             };
             throw new PostgresFailed(
                     "index " + ServerEncoding.shown(index.name()) + " in database " + database + " cannot be rebuilt: "
-                            + HintedMessage.read(String.valueOf(failure.getMessage())).text(),
+                            + HintedMessage.read(String.valueOf(failure.getMessage()))
+                                    .text(),
                     remedy,
                     failure);
         }

@@ -35,10 +35,12 @@ public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
     public static final String SCRIPT = "tidemark.connect.sql";
 
     /** A commit must not wait for a standby. A prepared transaction may hold a lock for ever. */
-    private static final String SESSION = "SET synchronous_commit = local; SET default_transaction_read_only = off; SET lock_timeout = '10s';"
-            + " SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'";
+    private static final String SESSION =
+            "SET synchronous_commit = local; SET default_transaction_read_only = off; SET lock_timeout = '10s';"
+                    + " SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'";
 
-    private static final String DATABASES = "SELECT oid, datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1";
+    private static final String DATABASES =
+            "SELECT oid, datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1";
 
     /** A variable carries the name, so that no name can end the line. */
     private static final String CONNECT = """
@@ -67,15 +69,21 @@ public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
     /** Returns what the user should know. */
     public List<String> run(Sessions sessions) {
         Map<String, String> databases = new LinkedHashMap<>();
-        sessions.in(null, session -> await(session.query(DATABASES)).rows().forEach(
-                row -> databases.put(requireNonNull(row.text(0)), ServerEncoding.SQL_ASCII.decode(requireNonNull(row.bytes("datname"))))));
+        sessions.in(
+                null,
+                session -> await(session.query(DATABASES))
+                        .rows()
+                        .forEach(row -> databases.put(
+                                requireNonNull(row.text(0)),
+                                ServerEncoding.SQL_ASCII.decode(requireNonNull(row.bytes("datname"))))));
         List<String> notes = new ArrayList<>();
         Set<String> disconnected = new TreeSet<>();
         databases.forEach((oid, name) -> sessions.in(name, session -> {
             await(session.query(SESSION));
             String shown = ServerEncoding.shown(name);
             if (kinds.contains(Kind.DISCONNECT)) {
-                disconnect(session, oid).forEach(one -> disconnected.add(ServerEncoding.shown(one.object()) + " in " + shown));
+                disconnect(session, oid)
+                        .forEach(one -> disconnected.add(ServerEncoding.shown(one.object()) + " in " + shown));
             }
             if (kinds.contains(Kind.INDEXES)) {
                 notes.addAll(new CollatedIndexes(session, shown, progress).correct());
@@ -98,9 +106,11 @@ public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
         Path script = data.resolve(SCRIPT);
         try {
             if (Files.notExists(script)) {
-                Files.createFile(script, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                Files.createFile(
+                        script, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             }
-            Files.write(script, session.encoding().encode(statements), StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+            Files.write(
+                    script, session.encoding().encode(statements), StandardOpenOption.APPEND, StandardOpenOption.SYNC);
             SafeDirectory.sync(data);
         } catch (IOException e) {
             throw RestoreFailure.writing(SCRIPT, e);

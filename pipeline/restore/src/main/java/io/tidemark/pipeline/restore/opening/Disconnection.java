@@ -15,10 +15,12 @@ public record Disconnection(String object, String cut, String mend) {
     /** No host has this address, so libpq refuses it before it tries any other. */
     private static final String NOWHERE = "'disconnected-by-tidemark'";
 
-    private static final String OF_LIBPQ = "(w.fdwvalidator = 0 OR w.fdwvalidator::regproc::text ~ '(postgres|postgresql|dblink)_fdw_validator$')";
+    private static final String OF_LIBPQ =
+            "(w.fdwvalidator = 0 OR w.fdwvalidator::regproc::text ~ '(postgres|postgresql|dblink)_fdw_validator$')";
 
     private static final String SERVERS = "SELECT format('server %I', srvname),"
-            + " format('ALTER SERVER %I OPTIONS (%s hostaddr %L)', srvname, CASE WHEN old IS NULL THEN 'ADD' ELSE 'SET' END, " + NOWHERE + "),"
+            + " format('ALTER SERVER %I OPTIONS (%s hostaddr %L)', srvname, CASE WHEN old IS NULL THEN 'ADD' ELSE 'SET' END, "
+            + NOWHERE + "),"
             + " format('ALTER SERVER %I OPTIONS (%s)', srvname, coalesce('SET hostaddr ' || quote_literal(old), 'DROP hostaddr'))"
             + " FROM pg_foreign_server s JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw"
             + " LEFT JOIN LATERAL (SELECT option_value FROM pg_options_to_table(srvoptions) WHERE option_name = 'hostaddr') o (old) ON true"
@@ -59,7 +61,8 @@ public record Disconnection(String object, String cut, String mend) {
 
     private static List<Disconnection> of(PostgresConnection session, List<String> queries) {
         return await(session.query(String.join(" UNION ALL ", queries))).rows().stream()
-                .map(row -> new Disconnection(requireNonNull(row.text(0)), requireNonNull(row.text(1)), requireNonNull(row.text(2))))
+                .map(row -> new Disconnection(
+                        requireNonNull(row.text(0)), requireNonNull(row.text(1)), requireNonNull(row.text(2))))
                 .toList();
     }
 

@@ -60,7 +60,8 @@ public final class BackupFacts {
         return read(() -> {
             List<String> all = new ArrayList<>(await(small.configuration()));
             // postgresql.auto.conf is the last of the backup's files, and wins.
-            main.ifPresent(text -> all.add(plan.config().hasAutoConf(plan.survey()) ? all.size() - 1 : all.size(), text));
+            main.ifPresent(
+                    text -> all.add(plan.config().hasAutoConf(plan.survey()) ? all.size() - 1 : all.size(), text));
             plan.settings().stream().map(ServerSetting::line).forEach(all::add);
             return all;
         });
@@ -102,10 +103,16 @@ public final class BackupFacts {
         for (StoredDatabase database : read(small::storedDatabases).orElse(List.of())) {
             StoredDatabase.Collation had = database.collation();
             if (had != null && !plan.databases().leftOut().containsKey(database.oid())) {
-                ofHost.computeIfAbsent(had, one -> HostCollations.versionOf(one, programs, plan.draft().backup().cluster().blockSize()))
+                ofHost.computeIfAbsent(
+                                had,
+                                one -> HostCollations.versionOf(
+                                        one,
+                                        programs,
+                                        plan.draft().backup().cluster().blockSize()))
                         .filter(version -> !version.equals(had.version()))
                         .flatMap(version -> nameAtTarget(database)
-                                .map(name -> "database " + name + " (version " + had.version() + ", here " + version + ")"))
+                                .map(name ->
+                                        "database " + name + " (version " + had.version() + ", here " + version + ")"))
                         .ifPresent(changed::add);
             }
         }

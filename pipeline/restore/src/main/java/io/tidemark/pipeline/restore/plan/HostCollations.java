@@ -41,12 +41,22 @@ final class HostCollations {
             Path trial = Files.createTempDirectory("tidemark-icu");
             try {
                 List<String> initdb = List.of(
-                        programs.resolve("initdb").toString(), "--no-sync", "--wal-segsize=1", "--encoding=UTF8", "--locale=C",
-                        "--locale-provider=icu", "--icu-locale=" + locale, "--pgdata=" + trial);
+                        programs.resolve("initdb").toString(),
+                        "--no-sync",
+                        "--wal-segsize=1",
+                        "--encoding=UTF8",
+                        "--locale=C",
+                        "--locale-provider=icu",
+                        "--icu-locale=" + locale,
+                        "--pgdata=" + trial);
                 if (ShortProgram.answer(initdb, Map.of()).isEmpty()) {
                     return Optional.empty();
                 }
-                return StoredDatabase.rows(WholeFile.SMALL.bytes(trial.resolve(PG_DATABASE)), pageBytes, any -> true, row -> Optional.of(new StoredVersion<>(row, 0, row.leftBy())))
+                return StoredDatabase.rows(
+                                WholeFile.SMALL.bytes(trial.resolve(PG_DATABASE)),
+                                pageBytes,
+                                any -> true,
+                                row -> Optional.of(new StoredVersion<>(row, 0, row.leftBy())))
                         .stream()
                         .flatMap(database -> Stream.ofNullable(database.collation()))
                         .map(StoredDatabase.Collation::version)

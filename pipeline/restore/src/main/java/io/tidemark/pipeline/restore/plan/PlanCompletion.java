@@ -207,7 +207,8 @@ final class PlanCompletion {
 
         check.requireNotProduction(root, contents.databases().leftOut().values());
         ReplacedCluster old = ReplacedCluster.of(
-                check, start, places, survey, wal, contents.tde().rings(), contents.tablespaces()).keeping(contents.config().present().names());
+                        check, start, places, survey, wal, contents.tde().rings(), contents.tablespaces())
+                .keeping(contents.config().present().names());
         InstantPlan instant = InstantPlan.of(request.destination(), draft, contents.databases());
         requireSpace(
                 root,
@@ -228,7 +229,7 @@ final class PlanCompletion {
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config(), restoreCommand));
         notes.addAll(SERVER.of(old.notes(request.destination(), start, root, restoreCommand)));
         server.complete(restoreCommand, repositories, root, wal, notes, instant);
-        
+
         return new RestorePlan(
                 request,
                 draft,
@@ -236,7 +237,8 @@ final class PlanCompletion {
                 places,
                 start,
                 repositories,
-                server.settings(), server.notes(),
+                server.settings(),
+                server.notes(),
                 contents.tde().keys(),
                 contents.databases(),
                 Holes.NONE,

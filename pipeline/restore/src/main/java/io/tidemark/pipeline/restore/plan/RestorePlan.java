@@ -137,8 +137,7 @@ public record RestorePlan(
                 .filter(setting -> setting.name().equals(EncryptionSettings.CIPHER))
                 .map(ServerSetting::value)
                 .findFirst()
-                .or(() -> AutoConf.line(
-                                EncryptionSettings.CIPHER, await(new SmallFiles(this, cpu).configuration()))
+                .or(() -> AutoConf.line(EncryptionSettings.CIPHER, await(new SmallFiles(this, cpu).configuration()))
                         .map(AutoConf::value))
                 .orElse("");
         return value.equalsIgnoreCase(InternalKey.Cipher.AES_256.toString())
@@ -188,9 +187,11 @@ public record RestorePlan(
 
     /** Returns whether the restored directory has a {@code postgresql.conf}. Every copy gets one. */
     public boolean hasConfiguration() {
-        return !config.present().hasMoved() && (config.settingsFile() != null || request.destination().lineage() == Destination.Lineage.COPY
-                || survey.configurationNames().contains(RestoredPaths.CONF)
-                || old.files().has(RestoredPaths.CONF));
+        return !config.present().hasMoved()
+                && (config.settingsFile() != null
+                        || request.destination().lineage() == Destination.Lineage.COPY
+                        || survey.configurationNames().contains(RestoredPaths.CONF)
+                        || old.files().has(RestoredPaths.CONF));
     }
 
     public long files() {

@@ -89,7 +89,9 @@ final class ServerPlan {
 
         /** Returns the {@code postgresql.auto.conf} that the restore adds to; empty if there is none, or that cannot be read now. */
         String autoConf() {
-            return configuration != null && config.hasAutoConf(survey) ? configuration.get(configuration.size() - 1) : "";
+            return configuration != null && config.hasAutoConf(survey)
+                    ? configuration.get(configuration.size() - 1)
+                    : "";
         }
     }
 
@@ -194,8 +196,8 @@ final class ServerPlan {
 
     private InheritedSettings.Sources sources(Path root, List<String> ofDebian) throws IOException {
         List<String> files = contents.knownConfiguration();
-        List<String> ofBackup =
-                files.subList(0, Math.max(0, files.size() - (contents.config().hasAutoConf(contents.survey()) ? 1 : 0)));
+        List<String> ofBackup = files.subList(
+                0, Math.max(0, files.size() - (contents.config().hasAutoConf(contents.survey()) ? 1 : 0)));
         List<String> ofHost = new ArrayList<>(ofDebian);
         if (contents.config().present().settings() != null) {
             ofHost.addAll(ofBackup);

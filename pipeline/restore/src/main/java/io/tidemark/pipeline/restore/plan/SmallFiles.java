@@ -68,7 +68,9 @@ final class SmallFiles {
         return ofBackup().map(stored -> {
             int last = stored.size() - (survey.hasAutoConf() ? 1 : 0);
             return Stream.concat(
-                            present.settings() == null ? stored.subList(0, last).stream() : Stream.of(present.settings()),
+                            present.settings() == null
+                                    ? stored.subList(0, last).stream()
+                                    : Stream.of(present.settings()),
                             present.autoConf() == null ? stored.stream().skip(last) : Stream.of(present.autoConf()))
                     .toList();
         });
@@ -99,7 +101,8 @@ final class SmallFiles {
                                         .map(StoredConfiguration::parse)
                                         .singleOptional(),
                                 reading.apply(RestoredPaths.CONF).singleOptional(),
-                                destination.config().isWanted() || destination.onto() != Destination.Onto.NOTHING ? reading.apply(RestoredPaths.AUTO_CONF).defaultIfEmpty("")
+                                destination.config().isWanted() || destination.onto() != Destination.Onto.NOTHING
+                                        ? reading.apply(RestoredPaths.AUTO_CONF).defaultIfEmpty("")
                                         : Mono.just(""))
                         // The restore then reads all files from another repository, or fails itself.
                         .onErrorComplete(why -> !destination.config().isWanted() && Unreadable.isFromRepository(why)))
@@ -112,7 +115,8 @@ final class SmallFiles {
                 .plan(read.getT1().orElse(null), read.getT2().orElse(null), read.getT3());
         settings = plan.settings();
         ofOrigin = read.getT1().map(ConfigurationPlanner::ofOrigin).orElse("");
-        present = PresentConfiguration.of(destination, root, draft.backup(), List.of(read.getT2().orElse(""), ofOrigin, read.getT3()));
+        present = PresentConfiguration.of(
+                destination, root, draft.backup(), List.of(read.getT2().orElse(""), ofOrigin, read.getT3()));
         return plan.keeping(present);
     }
 

@@ -28,7 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param locales of the operating system, which each login needs
  * @param collation null if the default collation has no version, as with the locale C
  */
-record StoredDatabase(long oid, String name, boolean isTemplate, Set<String> locales, @Nullable Collation collation) {
+record StoredDatabase(
+        long oid,
+        String name,
+        boolean isTemplate,
+        Set<String> locales,
+        @Nullable Collation collation) {
     private static final int NAME_BYTES = 64;
     /** The column {@code datistemplate} comes after the owner, the encoding and the locale provider. */
     private static final int TEMPLATE_AT = 4 + NAME_BYTES + 4 + 4 + 1;
@@ -116,6 +121,10 @@ record StoredDatabase(long oid, String name, boolean isTemplate, Set<String> loc
                 .map(text -> new Collation(provider == 'i' ? texts.get(2) : null, text))
                 .orElse(null);
         return new StoredDatabase(
-                row.oid(), row.name(), columns.get(TEMPLATE_AT) != 0, new TreeSet<>(texts.subList(0, Math.min(2, texts.size()))), collation);
+                row.oid(),
+                row.name(),
+                columns.get(TEMPLATE_AT) != 0,
+                new TreeSet<>(texts.subList(0, Math.min(2, texts.size()))),
+                collation);
     }
 }

@@ -71,7 +71,8 @@ public final class OldDirectory {
 
     private OldDirectory(Path root, ManifestSurvey backup, OldCluster old) throws IOException {
         this.root = root;
-        this.logDirectory = root.resolve(ServerConfiguration.ofLastStart(root).getOrDefault("log_directory", "log")).normalize();
+        this.logDirectory = root.resolve(ServerConfiguration.ofLastStart(root).getOrDefault("log_directory", "log"))
+                .normalize();
         this.backup = backup;
         this.excluded = new ExcludedFiles(old.excluded(), backup);
         this.mountPoints = mountPointsIn(root);
@@ -269,8 +270,10 @@ public final class OldDirectory {
 
     /** No backup has the last lines of a server's log, which may say why a restore is needed. */
     private boolean isLog(Path entry, FilePath path) {
-        return (entry.equals(logDirectory) || path.isAtTop() && LOG.matcher(path.name()).matches())
-                && (!Files.isDirectory(entry) || RenamedCluster.firstEntry(entry).isPresent());
+        return (entry.equals(logDirectory)
+                        || path.isAtTop() && LOG.matcher(path.name()).matches())
+                && (!Files.isDirectory(entry)
+                        || RenamedCluster.firstEntry(entry).isPresent());
     }
 
     private void link(Path entry, FilePath path, Places places) throws IOException {

@@ -142,7 +142,9 @@ final class OwnFiles {
     private List<Note> writeSettings(String heading) throws IOException {
         String kept = plan.config().present().autoConf();
         AutoConf.Rewritten conf = AutoConf.rewrite(
-                kept == null ? read(RestoredPaths.AUTO_CONF.under(plan.places().root())) : kept.getBytes(StandardCharsets.ISO_8859_1),
+                kept == null
+                        ? read(RestoredPaths.AUTO_CONF.under(plan.places().root()))
+                        : kept.getBytes(StandardCharsets.ISO_8859_1),
                 plan.settings(),
                 kept == null ? InheritedSettings.unwantedIn(plan.request().destination()) : Set.of(),
                 heading);

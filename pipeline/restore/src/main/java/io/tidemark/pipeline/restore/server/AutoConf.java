@@ -89,7 +89,8 @@ public final class AutoConf {
         return settings.stream()
                         .anyMatch(one -> one.name().equals(name)
                                 && (!isForAWhile(one) || one.value().equals(value(line))))
-                || unwanted.contains(name) || LoginGate.has(line)
+                || unwanted.contains(name)
+                || LoginGate.has(line)
                 || name.equals("recovery_target")
                 || name.startsWith("recovery_target_");
     }

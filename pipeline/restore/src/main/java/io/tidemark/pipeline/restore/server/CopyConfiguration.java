@@ -29,11 +29,30 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
      * in its replication, or report to its monitoring.
      */
     private static final Set<String> HARMLESS = Set.of(
-            "pg_tde", "percona_pg_tde", "pgcrypto", "pgsodium", "supabase_vault",
-            "timescaledb", "citus_columnar", "columnar", "orioledb", "pg_pathman", "pg_search", "pgroonga_wal_resource_manager", "vchord", "vectors",
+            "pg_tde",
+            "percona_pg_tde",
+            "pgcrypto",
+            "pgsodium",
+            "supabase_vault",
+            "timescaledb",
+            "citus_columnar",
+            "columnar",
+            "orioledb",
+            "pg_pathman",
+            "pg_search",
+            "pgroonga_wal_resource_manager",
+            "vchord",
+            "vectors",
             "anon",
-            "pgaudit", "set_user",
-            "auth_delay", "credcheck", "login_hook", "passwordcheck", "pg_oidc_validator", "sepgsql", "supautils");
+            "pgaudit",
+            "set_user",
+            "auth_delay",
+            "credcheck",
+            "login_hook",
+            "passwordcheck",
+            "pg_oidc_validator",
+            "sepgsql",
+            "supautils");
 
     public CopyConfiguration {
         settings = List.copyOf(settings);
@@ -59,7 +78,8 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
         if (libraries != null && !unwanted(libraries).isEmpty()) {
             settings.add(new ServerSetting(LIBRARIES, without(libraries)));
             notes.add("the copy does not load " + String.join(", ", unwanted(libraries))
-                    + ", which might run the origin's jobs or take part in its replication. If it needs one, add that to " + LIBRARIES
+                    + ", which might run the origin's jobs or take part in its replication. If it needs one, add that to "
+                    + LIBRARIES
                     + " in postgresql.auto.conf");
         } else if (libraries == null && loaded != null && !unwanted(loaded).isEmpty()) {
             notes.add("the origin loads " + String.join(", ", unwanted(loaded))

@@ -78,8 +78,4 @@ public final class FillingSettings {
                 .filter(line -> !lines.contains(line) && !AutoConf.name(line).equals(OWN))
                 .collect(Collectors.joining("\n"));
     }
-
-
-
-
 }

@@ -26,7 +26,8 @@ public final class LoginGate {
 
     /** Closes a server from its next start on. Blocks. */
     public static void close(Path dataDirectory) throws IOException {
-        AutoConfFile.change(dataDirectory, text -> without(text).stripTrailing() + "\n" + String.join("\n", LINES) + "\n");
+        AutoConfFile.change(
+                dataDirectory, text -> without(text).stripTrailing() + "\n" + String.join("\n", LINES) + "\n");
     }
 
     /** Opens a server from its next reload on. Blocks. */

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param today the other files of the old cluster; null if they are not known
  * @param origin the configuration in the backup; later texts override earlier ones, and the last one is {@code postgresql.auto.conf}
  */
-public record RoleSettings(Destination destination, @Nullable String today, List<String> origin) {
+public record RoleSettings(
+        Destination destination, @Nullable String today, List<String> origin) {
     private static final List<String> ARCHIVING = List.of("archive_mode", "archive_command", "archive_library");
-    private static final List<String> FOLLOWING = List.of("primary_conninfo", "primary_slot_name", InheritedSettings.DELAY);
+    private static final List<String> FOLLOWING =
+            List.of("primary_conninfo", "primary_slot_name", InheritedSettings.DELAY);
     private static final Pattern FORGOTTEN = Pattern.compile("/\\^([a-z_]+) = \\.([A-Za-z0-9]*)\\.\\$/d");
 
     /** What the old server was. */
@@ -35,8 +37,10 @@ public record RoleSettings(Destination destination, @Nullable String today, List
         if (destination.lineage() == Destination.Lineage.COPY) {
             return text;
         }
-        if (RecoverySettings.ofCopies().stream().allMatch(name -> AutoConf.line(name, List.of(autoConf)).isPresent())) {
-            List<String> ofCopy = Stream.concat(RecoverySettings.ofCopies().stream(), CopyConfiguration.NAMES.stream()).toList();
+        if (RecoverySettings.ofCopies().stream()
+                .allMatch(name -> AutoConf.line(name, List.of(autoConf)).isPresent())) {
+            List<String> ofCopy = Stream.concat(RecoverySettings.ofCopies().stream(), CopyConfiguration.NAMES.stream())
+                    .toList();
             text = replaced(text, ofCopy, origin.subList(origin.size() - 1, origin.size()));
         }
         Standby standby = destination.standby();
@@ -45,13 +49,16 @@ public record RoleSettings(Destination destination, @Nullable String today, List
         } else if (!standby.primary().isBlank()) {
             text = replaced(text, List.of("primary_slot_name"), List.of());
         }
-        return today != null && !archives(List.of(today, text)) && archives(origin) ? replaced(text, ARCHIVING, origin) : text;
+        return today != null && !archives(List.of(today, text)) && archives(origin)
+                ? replaced(text, ARCHIVING, origin)
+                : text;
     }
 
     /** Takes out the lines that {@code recovery_end_command} would have. */
     private static String withoutEarlierRecovery(String autoConf) {
         Set<String> forgotten = FORGOTTEN
-                .matcher(AutoConf.line("recovery_end_command", List.of(autoConf)).orElse(""))
+                .matcher(
+                        AutoConf.line("recovery_end_command", List.of(autoConf)).orElse(""))
                 .results()
                 .map(one -> new ServerSetting(one.group(1), one.group(2)).line())
                 .collect(Collectors.toSet());
@@ -59,14 +66,18 @@ public record RoleSettings(Destination destination, @Nullable String today, List
     }
 
     private static boolean archives(List<String> files) {
-        Function<String, String> value = name -> AutoConf.line(name, files).map(AutoConf::value).orElse("");
+        Function<String, String> value =
+                name -> AutoConf.line(name, files).map(AutoConf::value).orElse("");
         return !value.apply("archive_mode").matches("(?i)|off?|f(alse)?|no?|0")
                 && !(value.apply("archive_command") + value.apply("archive_library")).isBlank();
     }
 
     private static String replaced(String text, List<String> names, List<String> from) {
         return without(text, line -> names.contains(AutoConf.name(line)))
-                + names.stream().flatMap(name -> AutoConf.line(name, from).stream()).map(line -> line + "\n").collect(Collectors.joining());
+                + names.stream()
+                        .flatMap(name -> AutoConf.line(name, from).stream())
+                        .map(line -> line + "\n")
+                        .collect(Collectors.joining());
     }
 
     private static String without(String text, Predicate<String> isUnwanted) {

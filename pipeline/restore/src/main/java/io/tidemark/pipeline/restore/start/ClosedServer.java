@@ -42,7 +42,6 @@ final class ClosedServer {
     private static final long PG_AUTHID = 1260;
     private static final int SUPERUSER_AT = 68;
     private static final int CAN_LOGIN_AT = 72;
-    
 
     /** To check or to rebuild an index may take hours. */
     private static final Patience PATIENCE = new Patience(Duration.ofDays(30), Duration.ofDays(30));
@@ -77,7 +76,8 @@ final class ClosedServer {
     List<String> open(Corrections corrections) {
         try {
             List<String> notes = new ArrayList<>();
-            if (server.command().stream().anyMatch(word -> word.contains(PRIVATE)) || !opensInPlace(corrections, notes)) {
+            if (server.command().stream().anyMatch(word -> word.contains(PRIVATE))
+                    || !opensInPlace(corrections, notes)) {
                 inPrivate(corrections, notes);
             }
             return notes;
@@ -94,8 +94,10 @@ final class ClosedServer {
         HintedMessage message = HintedMessage.read(String.valueOf(why.getMessage()));
         return new PostgresFailed(
                 "the server has reached the target, and stays closed to clients: " + message.text(),
-                why.hint().map(remedy -> remedy + ". ").orElse("") + "A superuser gets in with: PGOPTIONS='" + LoginGate.PASS + "' psql -h "
-                        + ShellWord.of(server.socketDirectory().isEmpty() ? "127.0.0.1" : server.socketDirectory()) + " -p " + server.port()
+                why.hint().map(remedy -> remedy + ". ").orElse("") + "A superuser gets in with: PGOPTIONS='"
+                        + LoginGate.PASS + "' psql -h "
+                        + ShellWord.of(server.socketDirectory().isEmpty() ? "127.0.0.1" : server.socketDirectory())
+                        + " -p " + server.port()
                         + ". Then run the same restore again, which only finishes this step. With --open-at-once, it leaves the indexes as they are",
                 why);
     }
@@ -111,8 +113,14 @@ final class ClosedServer {
         start.open();
         // The postmaster reads its configuration before it tells its sessions to do so.
         sessions.in(null, session -> {
-            String before = await(session.query("SELECT pg_conf_load_time(), pg_reload_conf()")).single().text(0);
-            while (Objects.equals(before, await(session.query("SELECT pg_conf_load_time(), pg_sleep(0.005)")).single().text(0))) {
+            String before = await(session.query("SELECT pg_conf_load_time(), pg_reload_conf()"))
+                    .single()
+                    .text(0);
+            while (Objects.equals(
+                    before,
+                    await(session.query("SELECT pg_conf_load_time(), pg_sleep(0.005)"))
+                            .single()
+                            .text(0))) {
                 Thread.onSpinWait();
             }
         });
@@ -123,12 +131,12 @@ final class ClosedServer {
         Path place = Files.createTempDirectory(PRIVATE);
         Path rules = Files.writeString(place.resolve("pg_hba.conf"), "local all all trust\n");
         List<String> words = new ArrayList<>(server.command());
-        Stream.of("listen_addresses=", "unix_socket_directories=" + place, "hba_file=" + rules).forEach(setting -> words.addAll(List.of("-c", setting)));
+        Stream.of("listen_addresses=", "unix_socket_directories=" + place, "hba_file=" + rules)
+                .forEach(setting -> words.addAll(List.of("-c", setting)));
         restart(words);
         Logins logins = new Logins(server, access);
-        List<DatabaseTrial.Login> trusted = superusers().stream()
-                .map(role -> trusted(logins, role))
-                .toList();
+        List<DatabaseTrial.Login> trusted =
+                superusers().stream().map(role -> trusted(logins, role)).toList();
         notes.addAll(corrections.run(sessions(trusted, logins.firstDatabases())));
         start.open();
         restart(start.words());
@@ -141,20 +149,22 @@ final class ClosedServer {
         watch.awaitReady(server);
     }
 
-
-
     /** Reads {@code pg_authid} from its file, which the shutdown has brought up to date. Source: PostgreSQL 15 to 19, catalog/pg_authid.h. */
     private List<String> superusers() throws IOException {
         Path global = start.directory().resolve("global");
-        Long file = NamingCatalog.allFilesIn(ByteBuffer.wrap(WholeFile.SMALL.bytes(global.resolve(NamingCatalog.MAP)))).get(PG_AUTHID);
+        Long file = NamingCatalog.allFilesIn(ByteBuffer.wrap(WholeFile.SMALL.bytes(global.resolve(NamingCatalog.MAP))))
+                .get(PG_AUTHID);
         int pageBytes = PgControl.read(start.directory()).blockSize();
         List<String> names = new ArrayList<>();
         try (InputStream in = Files.newInputStream(global.resolve(String.valueOf(file)))) {
             for (byte[] page = in.readNBytes(pageBytes); page.length == pageBytes; page = in.readNBytes(pageBytes)) {
-                new HeapPage(ByteBuffer.wrap(page)).rows().stream()
-                        .map(HeapRow::columns)
-                        .filter(row -> row.limit() > CAN_LOGIN_AT && row.get(SUPERUSER_AT) != 0 && row.get(CAN_LOGIN_AT) != 0)
-                        .forEach(row -> CatalogRow.ofOther(row).ifPresent(role -> names.add(role.name())));
+                new HeapPage(ByteBuffer.wrap(page))
+                        .rows().stream()
+                                .map(HeapRow::columns)
+                                .filter(row -> row.limit() > CAN_LOGIN_AT
+                                        && row.get(SUPERUSER_AT) != 0
+                                        && row.get(CAN_LOGIN_AT) != 0)
+                                .forEach(row -> CatalogRow.ofOther(row).ifPresent(role -> names.add(role.name())));
             }
         }
         return names;
@@ -162,7 +172,16 @@ final class ClosedServer {
 
     private DatabaseTrial.Login trusted(Logins logins, String role) {
         return logins.login(() -> ConnectionSettings.of(
-                        Map.of("host", server.socketDirectory(), "port", server.port(), "user", role, "options", LoginGate.PASS), Map.of())
+                        Map.of(
+                                "host",
+                                server.socketDirectory(),
+                                "port",
+                                server.port(),
+                                "user",
+                                role,
+                                "options",
+                                LoginGate.PASS),
+                        Map.of())
                 .withoutConversion());
     }
 
@@ -184,7 +203,9 @@ final class ClosedServer {
                         } else if (database != null && DatabaseTrial.keepsEverybodyOut(failure)) {
                             return;
                         }
-                        refusal = refusal.isEmpty() ? HintedMessage.inOneLine(String.valueOf(failure.getMessage())) : refusal;
+                        refusal = refusal.isEmpty()
+                                ? HintedMessage.inOneLine(String.valueOf(failure.getMessage()))
+                                : refusal;
                     }
                 }
             }

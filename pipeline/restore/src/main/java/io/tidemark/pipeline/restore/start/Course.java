@@ -33,7 +33,10 @@ record Course(Path directory, Lsn redo, long walBytes, ExpectedEnd end) {
         json.addProperty("segmentSize", end.size().bytes());
         json.addProperty("timeline", end.path().timeline().number());
         JsonArray ancestors = new JsonArray();
-        end.path().history().ancestors().forEach(one -> ancestors.add(one.timeline().number() + " " + one.end()));
+        end.path()
+                .history()
+                .ancestors()
+                .forEach(one -> ancestors.add(one.timeline().number() + " " + one.end()));
         json.add("ancestors", ancestors);
         return json;
     }
@@ -42,8 +45,11 @@ record Course(Path directory, Lsn redo, long walBytes, ExpectedEnd end) {
     static Course of(Path directory, JsonFields json) {
         TimelineHistory history = new TimelineHistory(
                 TimelineId.of(json.whole("timeline", 1, 0xFFFFFFFFL)),
-                json.texts("ancestors", text -> new TimelineHistory.Ancestor(
-                        TimelineId.of(Long.parseLong(text.replaceFirst(" .*", ""))), Lsn.parse(text.replaceFirst(".* ", "")))));
+                json.texts(
+                        "ancestors",
+                        text -> new TimelineHistory.Ancestor(
+                                TimelineId.of(Long.parseLong(text.replaceFirst(" .*", ""))),
+                                Lsn.parse(text.replaceFirst(".* ", "")))));
         return new Course(
                 directory,
                 json.parsed("redo", Lsn::parse),

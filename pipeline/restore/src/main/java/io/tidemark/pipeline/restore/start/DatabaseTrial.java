@@ -278,7 +278,8 @@ public final class DatabaseTrial {
     }
 
     static boolean keepsEverybodyOut(TidemarkException failure) {
-        return failure instanceof PostgresFailed error && OF_THE_DATABASE.matcher(error.sqlState().orElse("")).matches();
+        return failure instanceof PostgresFailed error
+                && OF_THE_DATABASE.matcher(error.sqlState().orElse("")).matches();
     }
 
     private static List<Row> rows(PostgresConnection session, String sql) {

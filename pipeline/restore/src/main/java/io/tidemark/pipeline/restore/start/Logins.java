@@ -35,13 +35,16 @@ record Logins(ServerProcess server, Access access) {
 
     /** pg_hba.conf often lets Tidemark's role into one database only, and the owner of the data directory into all. */
     List<DatabaseTrial.Login> all() {
-        return connections().map(connection -> login(() -> settings(connection, Map.of()))).toList();
+        return connections()
+                .map(connection -> login(() -> settings(connection, Map.of())))
+                .toList();
     }
 
     /** Returns the same for a server that is closed. Only a superuser gets in. */
     List<DatabaseTrial.Login> pastTheGate() {
         return connections()
-                .map(connection -> login(() -> settings(connection, Map.of("options", LoginGate.PASS)).withoutConversion()))
+                .map(connection -> login(() ->
+                        settings(connection, Map.of("options", LoginGate.PASS)).withoutConversion()))
                 .toList();
     }
 
@@ -51,7 +54,9 @@ record Logins(ServerProcess server, Access access) {
 
     /** Returns the databases in which the list of all may be read. */
     List<String> firstDatabases() {
-        return Stream.concat(database().stream(), Stream.of("postgres", "template1")).distinct().toList();
+        return Stream.concat(database().stream(), Stream.of("postgres", "template1"))
+                .distinct()
+                .toList();
     }
 
     private Optional<String> database() {
@@ -64,12 +69,15 @@ record Logins(ServerProcess server, Access access) {
 
     DatabaseTrial.Login login(Supplier<ConnectionSettings> settings) {
         return (database, steps) -> {
-            PostgresConnection session = await(access.client().connect(settings.get().withDatabase(database), SessionMode.SQL));
+            PostgresConnection session =
+                    await(access.client().connect(settings.get().withDatabase(database), SessionMode.SQL));
             try {
-                String process = await(session.query("SELECT pg_backend_pid()")).single().text(0);
+                String process =
+                        await(session.query("SELECT pg_backend_pid()")).single().text(0);
                 // If the server listens on other addresses only, another one may have its port on the loopback address.
                 if (!server.hasStarted(Long.parseLong(requireNonNull(process)))) {
-                    throw new PostgresFailed("another server answers at " + session.server().where());
+                    throw new PostgresFailed(
+                            "another server answers at " + session.server().where());
                 }
                 steps.accept(session);
             } finally {
@@ -85,7 +93,11 @@ record Logins(ServerProcess server, Access access) {
             AtomicLong count = new AtomicLong();
             while (!logins.isEmpty()) {
                 try {
-                    logins.get(0).in(firstDatabases().get(0), session -> count.set(await(ArchiverState.read(session)).failedCount()));
+                    logins.get(0)
+                            .in(
+                                    firstDatabases().get(0),
+                                    session -> count.set(
+                                            await(ArchiverState.read(session)).failedCount()));
                     return count.get();
                 } catch (TidemarkException refused) {
                     logins.remove(0);
@@ -132,7 +144,13 @@ record Logins(ServerProcess server, Access access) {
         String sockets = server.socketDirectory();
         words.putAll(Map.of(
                 "host",
-                THIS_HOST.contains(host) ? host : sockets.isEmpty() ? "127.0.0.1" : sockets.startsWith("@") ? sockets : server.data().resolve(sockets).toString(),
+                THIS_HOST.contains(host)
+                        ? host
+                        : sockets.isEmpty()
+                                ? "127.0.0.1"
+                                : sockets.startsWith("@")
+                                        ? sockets
+                                        : server.data().resolve(sockets).toString(),
                 "port",
                 server.port(),
                 "sslmode",

@@ -77,12 +77,17 @@ public final class ServerProcess {
 
     /** Returns the server that runs in a directory, or starts it. */
     static ServerProcess running(List<String> command, Path data, Path log) {
-        return RunningServer.runsIn(data) ? new ServerProcess(null, data, log, log.toFile().length()) : launch(command, data, log);
+        return RunningServer.runsIn(data)
+                ? new ServerProcess(null, data, log, log.toFile().length())
+                : launch(command, data, log);
     }
 
     /** Returns the program and the arguments of the server itself. Source: PostgreSQL 17, {@code CreateOptsFile}. */
     List<String> command() throws IOException {
-        return Stream.of(WholeFile.SMALL.utf8(data.resolve("postmaster.opts")).strip().split(" \""))
+        return Stream.of(WholeFile.SMALL
+                        .utf8(data.resolve("postmaster.opts"))
+                        .strip()
+                        .split(" \""))
                 .map(word -> word.replaceFirst("\"$", ""))
                 .toList();
     }
@@ -129,7 +134,8 @@ public final class ServerProcess {
 
     /** Returns whether the server accepts connections. A hot standby does so during its recovery too. A killed server leaves its file behind. */
     boolean isReady() {
-        return postmaster().isPresent() && PostmasterPid.ifReadable(data).filter(PostmasterPid::isReady).isPresent();
+        return postmaster().isPresent()
+                && PostmasterPid.ifReadable(data).filter(PostmasterPid::isReady).isPresent();
     }
 
     /** Returns the port; empty before the server has written it down. */

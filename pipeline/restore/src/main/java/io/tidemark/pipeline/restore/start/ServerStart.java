@@ -36,8 +36,6 @@ public final class ServerStart {
     /** The port of a copy, beside an origin that has the default. */
     private static final int PORT_OF_COPIES = 5433;
 
-    
-
     private final StartCommand command;
     private final ServerPrograms programs;
     private final @Nullable Integer port;
@@ -53,7 +51,12 @@ public final class ServerStart {
      * @param log null for {@code server.log} in the data directory
      */
     public ServerStart(
-            StartCommand command, ServerPrograms programs, @Nullable Integer port, @Nullable Path log, Stay stay, Wishes wishes) {
+            StartCommand command,
+            ServerPrograms programs,
+            @Nullable Integer port,
+            @Nullable Path log,
+            Stay stay,
+            Wishes wishes) {
         this.wishes = wishes;
         this.stay = stay;
         this.command = command;
@@ -232,21 +235,8 @@ public final class ServerStart {
     public Optional<Outcome> finish(Destination destination, Means means) {
         return StartRecord.in(destination.directory())
                 .filter(start -> stay == Stay.RUNNING && start.command().equals(StartRecord.digest(wishes.typed())))
-                .filter(start -> destination.onto() == Destination.Onto.NOTHING || RunningServer.runsIn(start.directory()))
+                .filter(start ->
+                        destination.onto() == Destination.Onto.NOTHING || RunningServer.runsIn(start.directory()))
                 .map(start -> new StartedServer(start, means, wishes, stay).untilOpen(null));
     }
-
-
-
-
-
-
-
-
-
-
-
-
-
-
 }

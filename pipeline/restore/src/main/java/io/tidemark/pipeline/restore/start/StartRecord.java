@@ -32,12 +32,21 @@ import java.util.Optional;
  * @param output where the server's own output goes
  * @param mustArchive whether the command fails if the server does not archive
  */
-record StartRecord(String command, List<String> words, Path log, Path output, Destination.Lineage lineage, boolean mustArchive, Course course) {
-    
+record StartRecord(
+        String command,
+        List<String> words,
+        Path log,
+        Path output,
+        Destination.Lineage lineage,
+        boolean mustArchive,
+        Course course) {
 
     /** The digest leaves out the options that change nothing in the restored directory. */
     static String digest(OwnCommand typed) {
-        String words = String.join("\0", typed.without("--open-at-once", "--yes", "--json", "--verbose", "--quiet").words());
+        String words = String.join(
+                "\0",
+                typed.without("--open-at-once", "--yes", "--json", "--verbose", "--quiet")
+                        .words());
         return HexFormat.of().formatHex(DigestStage.newSha256().digest(words.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -59,7 +68,8 @@ record StartRecord(String command, List<String> words, Path log, Path output, De
         json.addProperty("mustArchive", mustArchive ? 1 : 0);
         json.add("course", course.json());
         try {
-            new SafeDirectory(directory(), DirectoryState.FRESH).replace(FilePath.of(RestoredPaths.START), (json + "\n").getBytes(StandardCharsets.UTF_8));
+            new SafeDirectory(directory(), DirectoryState.FRESH)
+                    .replace(FilePath.of(RestoredPaths.START), (json + "\n").getBytes(StandardCharsets.UTF_8));
             LoginGate.close(directory());
         } catch (IOException e) {
             throw RestoreFailure.writing(RestoredPaths.START, e);
@@ -86,7 +96,9 @@ record StartRecord(String command, List<String> words, Path log, Path output, De
     /** Returns empty if the directory has no record that can be read. */
     static Optional<StartRecord> in(Path directory) {
         try {
- JsonFields json = JsonFields.parse(RestoredPaths.START, ByteBuffer.wrap(WholeFile.SMALL.bytes(directory.resolve(RestoredPaths.START))));
+            JsonFields json = JsonFields.parse(
+                    RestoredPaths.START,
+                    ByteBuffer.wrap(WholeFile.SMALL.bytes(directory.resolve(RestoredPaths.START))));
             return Optional.of(new StartRecord(
                     json.text("command"),
                     json.texts("words", word -> word),

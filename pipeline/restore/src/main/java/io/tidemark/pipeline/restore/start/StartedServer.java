@@ -47,7 +47,8 @@ final class StartedServer {
 
     /** Nothing can be corrected in a server that is read-only. */
     Outcome untilPaused(RestorePlan plan) {
-        Recovered recovered = follow(server -> server.isReady() ? new Logins(server, means.access()).paused() : Optional.empty());
+        Recovered recovered =
+                follow(server -> server.isReady() ? new Logins(server, means.access()).paused() : Optional.empty());
         return tried(plan, requireNonNull(started.get()), recovered, List.of());
     }
 
@@ -63,15 +64,17 @@ final class StartedServer {
             throw failure;
         }
         Set<Corrections.Kind> kinds = EnumSet.allOf(Corrections.Kind.class);
-        kinds.removeIf(kind -> kind == Corrections.Kind.INDEXES ? wishes.opensAtOnce() : start.lineage() != Destination.Lineage.COPY);
+        kinds.removeIf(kind ->
+                kind == Corrections.Kind.INDEXES ? wishes.opensAtOnce() : start.lineage() != Destination.Lineage.COPY);
         ClosedServer closed = new ClosedServer(start, requireNonNull(started.get()), watch, means.access());
-        List<String> notes = means.progress().during("indexes", progress -> closed.open(new Corrections(start.directory(), kinds, progress)));
+        List<String> notes = means.progress()
+                .during("indexes", progress -> closed.open(new Corrections(start.directory(), kinds, progress)));
         start.remove();
         ServerProcess server = closed.server();
         Path script = start.directory().resolve(Corrections.SCRIPT);
         if (kinds.contains(Corrections.Kind.DISCONNECT) && Files.exists(script)) {
-            notes.add("to connect the copy's foreign servers and subscriptions to production again: psql -p " + server.port() + " -d postgres -f "
-                    + ShellWord.of(script));
+            notes.add("to connect the copy's foreign servers and subscriptions to production again: psql -p "
+                    + server.port() + " -d postgres -f " + ShellWord.of(script));
         }
         if (stay == Stay.RUNNING) {
             return tried(plan, server, recovered, notes);
@@ -82,26 +85,37 @@ final class StartedServer {
     }
 
     private Recovered follow(RecoveryWatch.Look look) {
-        return means.progress().during("replay", progress -> watch.follow(
-                () -> started.updateAndGet(none -> ServerProcess.running(start.words(), start.directory(), start.log())), look, progress));
+        return means.progress()
+                .during(
+                        "replay",
+                        progress -> watch.follow(
+                                () -> started.updateAndGet(
+                                        none -> ServerProcess.running(start.words(), start.directory(), start.log())),
+                                look,
+                                progress));
     }
 
     private int port(ServerProcess server) {
         String number = server.port();
         if (number.isEmpty()) {
-            throw new PostgresFailed("PostgreSQL has reached the target, and has ended since then", "its log is " + start.output());
+            throw new PostgresFailed(
+                    "PostgreSQL has reached the target, and has ended since then", "its log is " + start.output());
         }
         return Integer.parseInt(number);
     }
 
-    private Outcome tried(@Nullable RestorePlan plan, ServerProcess server, Recovered recovered, List<String> corrected) {
+    private Outcome tried(
+            @Nullable RestorePlan plan, ServerProcess server, Recovered recovered, List<String> corrected) {
         int port = port(server);
         Logins logins = new Logins(server, means.access());
         DatabaseTrial.Outcome tried = plan == null
                 ? new DatabaseTrial.Outcome(List.of(), Map.of(), List.of())
                 : new DatabaseTrial(plan, logins.all(), DatabaseTrial.Purpose.SERVICE)
-                        .run(logins.firstDatabases().stream().filter(database -> !plan.databases().leftOut().containsValue(database)).toList());
-        List<String> notes = Stream.concat(corrected.stream(), tried.notes().stream()).toList();
+                        .run(logins.firstDatabases().stream()
+                                .filter(database -> !plan.databases().leftOut().containsValue(database))
+                                .toList());
+        List<String> notes =
+                Stream.concat(corrected.stream(), tried.notes().stream()).toList();
         ArchiveProof.Archiving archiving = start.lineage() == Destination.Lineage.SAME_CLUSTER
                 ? means.proof().of(start.directory(), recovered.timeline(), logins.failures())
                 : null;
@@ -112,9 +126,11 @@ final class StartedServer {
             notes.forEach(note -> details.add("note: " + note));
             Optional.ofNullable(warning).ifPresent(text -> details.add("warning: " + text));
             throw new PostgresFailed(
-                    "the server has reached the target and runs on port " + port + ", but " + Plural.of(tried.unusable().size(), "database")
-                            + " cannot be used: " + LostState.named(tried.unusable().keySet()),
-                    "if a locale or a library is missing, install it and restart the server; no new restore is needed. Its log is " + start.output(),
+                    "the server has reached the target and runs on port " + port + ", but "
+                            + Plural.of(tried.unusable().size(), "database") + " cannot be used: "
+                            + LostState.named(tried.unusable().keySet()),
+                    "if a locale or a library is missing, install it and restart the server; no new restore is needed. Its log is "
+                            + start.output(),
                     null,
                     details,
                     null);
@@ -123,7 +139,8 @@ final class StartedServer {
                 new Started(recovered, port, start.output(), tried.usable(), notes, archiving),
                 warning != null && start.mustArchive() && recovered.timeline() != null
                         ? new PostgresFailed(
-                                "the server has reached the target and runs on port " + port + ", but nothing shows that it archives",
+                                "the server has reached the target and runs on port " + port
+                                        + ", but nothing shows that it archives",
                                 "no new restore is needed. `tidemark check` says what to change")
                         : null);
     }

@@ -31,8 +31,7 @@ final class CopyConfigurationTest {
                         "Shared_Preload_Libraries = 'pg_tde, \"$libdir/pg_cron\",pgaudit , spock.so, our_worker'  # restart\n"),
                 List.of());
 
-        assertThat(copy.settings())
-                .containsExactly(new ServerSetting("shared_preload_libraries", "pg_tde, pgaudit"));
+        assertThat(copy.settings()).containsExactly(new ServerSetting("shared_preload_libraries", "pg_tde, pgaudit"));
         assertThat(copy.notes()).singleElement().asString().contains("pg_cron, spock, our_worker");
         assertThat(copy.adoptionNote())
                 .contains("max_logical_replication_workers")
