@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,34 @@ final class FirstRefreshTest {
         assertThat(typed(8, swapped)).contains("no refresh has made", "--yes");
         assertThat(cluster.recovered(origin)).isEqualTo(ledger.last().state());
         typed(0, refresh);
+    }
+
+    @Test
+    void service_waitsForStagingsServer_andThePrintedBackupWaitsForTheService() throws Exception {
+        setUp("plain");
+        PostgresServer staging = cluster.serverOn("staging");
+        String said = run(
+                0, "setup", "--cluster=staging", "--copy-of=main", "--yes", "--port=" + port,
+                "--data-directory=" + staging.dataDirectory());
+        Programs.Running service = cluster.watch(product.start(
+                "daemon", "--set=daemon.metrics=off", "--set=backup.checkpoint=fast", "--set=backup.max-rate=4MiB"));
+        Cluster.await(staging, () -> product.run("daemon", "status").output().contains("as a service"), "a service");
+
+        typed(0, "unset TIDEMARK_CONFIG; " + printed(said, "restore[^\n#]*--become[^\n#]*"));
+        try (Connection session = DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + port + "/postgres", "postgres", "scratch")) {
+            Cluster.await(
+                    session,
+                    "SELECT count(*) > 0 FROM pg_stat_activity WHERE backend_type = 'walsender' OR query LIKE 'SELECT%pg_backup_start%'"
+                            + " AND pid <> pg_backend_pid()",
+                    "the service has begun a backup");
+        }
+        assertThat(typed(0, "unset TIDEMARK_CONFIG; " + printed(said, "backup [^\n#]*staging[^\n#]*") + " --checkpoint=fast"))
+                .contains("begins after it");
+
+        service.process().destroy();
+        assertThat(service.outcome(Duration.ofMinutes(1)).said()).doesNotContain("TM-SCH-003", "ERROR");
+        staging.stop();
     }
 
     private PostgresServer setUp(String keys) throws Exception {

@@ -1,17 +1,26 @@
 package io.tidemark.pipeline.backup;
 
+import io.tidemark.pipeline.backup.request.BackupEvent;
+import io.tidemark.pipeline.base.config.ClusterSettings;
+import io.tidemark.pipeline.base.control.Await;
+import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.base.host.lock.LockFile;
+import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.runtime.cluster.FirstBackup;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * Makes sure that only one process of this user on this host backs a cluster up. The lock is on a file, so the operating system
@@ -19,12 +28,42 @@ import org.jspecify.annotations.Nullable;
  * repositories. A process that holds the lock knows that all earlier backups with this identifier have ended.
  */
 final class BackupLock implements AutoCloseable {
+    private static final Duration BETWEEN_TRIES = Duration.ofMillis(200);
+
     private final String id;
     private final @Nullable LockFile lock;
 
     private BackupLock(String id, @Nullable LockFile lock) {
         this.id = id;
         this.lock = lock;
+    }
+
+    /**
+     * Takes the lock for a backup. A person who is told to take a cluster's first backup may meet that of the service, and then waits for it.
+     *
+     * @param slot the time in the schedule; null if a person asks for the backup
+     */
+    static BackupLock of(Site site, ClusterSettings cluster, String uuid, @Nullable String slot) {
+        boolean waits = slot == null && new FirstBackup(site, cluster).state() != FirstBackup.State.DUE;
+        for (boolean isTold = false; ; isTold = true) {
+            try {
+                return take(site.keys().memoryDirectory(), uuid, site.clock().instant(), () -> newId(site));
+            } catch (Busy running) {
+                if (!waits) {
+                    throw running;
+                }
+                if (!isTold) {
+                    site.events().report(Event.of(BackupEvent.WAITING_FOR_BACKUP));
+                }
+                Await.awaitDone(Mono.delay(BETWEEN_TRIES, site.files()));
+            }
+        }
+    }
+
+    private static String newId(Site site) {
+        byte[] id = new byte[16];
+        site.random().nextBytes(id);
+        return HexFormat.of().formatHex(id);
     }
 
     /**

@@ -54,7 +54,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -216,8 +215,7 @@ public final class BackupOperation {
      */
     private BackupResult alone(Function<String, BackupResult> work) {
         String uuid = opened.get(0).marker().cluster();
-        try (BackupLock lock = BackupLock.take(
-                site.keys().memoryDirectory(), uuid, site.clock().instant(), this::newId)) {
+        try (BackupLock lock = BackupLock.of(site, cluster, uuid, options.slot())) {
             opened.forEach(repository -> site.keys().memory(site.events()).forgetCaptures(repository.marker()));
             return work.apply(lock.id());
         } catch (IOException e) {
@@ -229,11 +227,7 @@ public final class BackupOperation {
         }
     }
 
-    private String newId() {
-        byte[] id = new byte[16];
-        site.random().nextBytes(id);
-        return HexFormat.of().formatHex(id);
-    }
+    
 
     private OnlineBackup online(OnlineBackup.Request request, Progress progress, String claim) {
         return new OnlineBackup(

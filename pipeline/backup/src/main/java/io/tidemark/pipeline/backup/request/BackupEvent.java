@@ -59,6 +59,9 @@ public final class BackupEvent {
             Severity.INFO,
             "the server's WAL summaries cannot be used this time: changed files are read and compared");
 
+    public static final EventKind WAITING_FOR_BACKUP = new EventKind(
+            "TM-BAC-024", Severity.INFO, "the cluster's first backup is running already: this one begins after it");
+
     private BackupEvent() {}
 
     /** Reports that the backup waits for the server's checkpoint, because nothing else is visible until that is written. */

@@ -57,7 +57,11 @@ public record ClusterHints(List<String> options) {
     }
 
     private ShownCommand completed(ShownCommand command) {
-        return command.lacksItsCluster() ? command.with(options) : command;
+        if (!command.lacksItsFile()) {
+            return command;
+        }
+        int cluster = options.indexOf("--cluster");
+        return command.with(cluster >= 0 && command.has("--cluster") ? options.subList(0, cluster) : options);
     }
 
     /** Text in double quotes is the user's, such as the name of a table, and stays as it is. */

@@ -44,14 +44,17 @@ public record ShownCommand(List<String> words) {
         return new ShownCommand(all);
     }
 
-    /** Returns whether the command acts on one cluster, and does not say on which. One with a file of its own has other clusters. */
-    boolean lacksItsCluster() {
+    /** Returns whether the command reads the configuration for one cluster, and names no file. One with a file of its own has other clusters. */
+    boolean lacksItsFile() {
         return !words.isEmpty()
                 && !OF_NO_CLUSTER.contains(words.get(0))
                 && !verb().equals(List.of("keys", "recovery-key"))
-                && words.stream()
-                        .map(word -> word.split("=", 2)[0])
-                        .noneMatch(Set.of("--cluster", "--config", "--help")::contains);
+                && !has("--config")
+                && !has("--help");
+    }
+
+    boolean has(String option) {
+        return words.stream().anyMatch(word -> word.split("=", 2)[0].equals(option));
     }
 
     /** Returns the command with these options directly after its name. */
@@ -65,7 +68,7 @@ public record ShownCommand(List<String> words) {
         boolean isOfGroup = words.size() > 1
                 && Set.of("wal", "keys", "patroni").contains(words.get(0))
                 && !words.get(1).startsWith("-");
-        return words.subList(0, isOfGroup ? 2 : 1);
+        return words.subList(0, isOfGroup ? 2 : words.get(0).startsWith("-") ? 0 : 1);
     }
 
     /** Returns the command as the user types it into a shell, for a line of its own. */

@@ -57,6 +57,14 @@ final class ClusterHintsTest {
     }
 
     @Test
+    void commandThatNamesItsCluster_stillGetsTheFile() {
+        assertThat(ClusterHints.of(Path.of("/etc/db.yaml"), "sales", 2)
+                        .in("`tidemark restore --cluster main --become sales` or `tidemark --cluster main info`"))
+                .isEqualTo("`tidemark restore --config /etc/db.yaml --cluster main --become sales`"
+                        + " or `tidemark --config /etc/db.yaml --cluster main info`");
+    }
+
+    @Test
     void withOneCluster_nothingChanges() {
         assertThat(ClusterHints.of(null, "main", 1).in("run `tidemark backup`")).isEqualTo("run `tidemark backup`");
     }

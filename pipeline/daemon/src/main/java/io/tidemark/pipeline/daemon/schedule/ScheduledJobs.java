@@ -12,6 +12,7 @@ import io.tidemark.pipeline.daemon.Systemd;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.postgres.PostmasterPid;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.runtime.Engine;
 import io.tidemark.pipeline.runtime.FileThreads;
 import io.tidemark.pipeline.runtime.Site;
@@ -127,11 +128,22 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private void look() {
         schedules.forEach((name, own) -> {
             own.pauseUntil(requireNonNull(pauses.get(name)).end());
-            if (!awaitsServer(dataDirectories.get(name))
-                    && requireNonNull(firstBackups.get(name)).state() != FirstBackup.State.NO_SERVER) {
+            Path data = dataDirectories.get(name);
+            if (!awaitsServer(data) && !isBeingMade(data, requireNonNull(firstBackups.get(name)))) {
                 own.look();
             }
         });
+    }
+
+    /** A new cluster gets no job until its server lets clients in. If that takes a day, its jobs begin and fail. */
+    private static boolean isBeingMade(@Nullable Path data, FirstBackup first) {
+        FirstBackup.State state = first.state();
+        return state == FirstBackup.State.NO_SERVER
+                || (state == FirstBackup.State.AWAITED
+                        && data != null
+                        && (Files.notExists(data.resolve("postmaster.pid"))
+                                || Files.exists(data.resolve(RestoredPaths.START))
+                                || Files.exists(data.resolve("recovery.signal"))));
     }
 
     private boolean awaitsServer(@Nullable Path data) {
