@@ -48,6 +48,7 @@ public final class Restorable {
     private final NavigableMap<WalSegmentName, List<CatalogName>> rivalSegments = new TreeMap<>();
 
     private final Map<TimelineId, List<CatalogName>> rivalHistories = new HashMap<>();
+    private final AskedSegments asked = new AskedSegments();
     private List<Conflict> conflicts = List.of();
     private UnarchivedWal unarchived = new UnarchivedWal();
     private Map<WalSegmentName, RuntimeException> unreadPartials = Map.of();
@@ -85,6 +86,10 @@ public final class Restorable {
 
     public Inventory inventory() {
         return inventory;
+    }
+
+    public AskedSegments asked() {
+        return asked;
     }
 
     public SystemIdentifier system() {

@@ -22,6 +22,7 @@ import io.tidemark.pipeline.repository.catalog.timeline.Timelines;
 import io.tidemark.pipeline.repository.catalog.view.WalView;
 import io.tidemark.pipeline.repository.stage.SegmentRecords;
 import io.tidemark.pipeline.restore.branch.WalBranch;
+import io.tidemark.pipeline.restore.history.AskedSegments;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
@@ -50,7 +51,8 @@ public final class ReplayedLog {
     private final TimelinePath path;
 
     private final UnarchivedWal unarchived;
-    private final ArchivedLog archived;
+    private final AskedSegments asked;
+ private final ArchivedLog archived;
 
     public ReplayedLog(
             RestoreSource source, Restorable held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
@@ -60,7 +62,8 @@ public final class ReplayedLog {
         this.unarchived = held.unarchived();
         this.size = size;
         this.path = path;
-        this.archived = held.inventory().through(source.objects()).log(stored, size);
+        this.asked = held.asked();
+ this.archived = held.inventory().through(source.objects()).log(asked.noting(stored), size);
     }
 
     /** The part of this WAL that is in the repository. */
@@ -70,7 +73,7 @@ public final class ReplayedLog {
 
     /** Returns the same part for a caller that needs the metadata of every segment. The index answers where it can. */
     public StoredSegments indexed() {
-        return archived.indexedSegments();
+        return asked.recalling(archived.indexedSegments());
     }
 
     /** A segment and the facts about it. */

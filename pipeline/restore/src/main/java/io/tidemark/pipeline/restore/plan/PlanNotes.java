@@ -33,7 +33,7 @@ final class PlanNotes {
                     + "--same-cluster leaves it as it was";
     private static final List<String> OF_A_COPY = List.of(
             "the copy takes no part in production: it starts no logical subscription and no scheduled job. Only --start also disconnects foreign"
-                    + " servers and subscriptions. Without it, they reach production, and DROP SUBSCRIPTION drops the origin's slot",
+                    + " servers and subscriptions. Without it, they reach production, and to drop a subscription drops the origin's slot",
             "tablespaces that were created after the backup will be in the copy's pg_tblspc, not at the origin's place");
     private static final String TABLESPACES_COME_BACK =
             "tablespaces that were created after the backup come back to where they were";

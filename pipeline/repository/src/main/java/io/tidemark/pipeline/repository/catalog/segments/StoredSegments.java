@@ -21,6 +21,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -92,6 +93,11 @@ public final class StoredSegments {
     /** Returns a reader whose {@link #find} takes a shortcut for segments that have their first content. */
     public StoredSegments with(Shortcut other) {
         return new StoredSegments(objects, system, names, unfinished, other);
+    }
+
+    /** Returns a reader that takes its shortcut only for the segments that are not known. */
+    public StoredSegments preferring(Function<WalSegmentName, Optional<SegmentForm>> known) {
+        return with((segment, asking) -> known.apply(segment).map(Mono::just).orElseGet(() -> shortcut.find(segment, asking)));
     }
 
     /** Returns a reader whose {@link #find} takes the length of an object from a listing. If that object cannot be read, it asks as usual. */

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.repository.catalog.testing;
 
+import io.tidemark.pipeline.postgres.wal.heap.CatalogRow;
+import io.tidemark.pipeline.postgres.wal.heap.HeapPage;
+import io.tidemark.pipeline.postgres.wal.heap.HeapRow;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,6 +39,23 @@ public final class FixedFiles {
                 for (long number : NamingCatalog.allFilesIn(ByteBuffer.wrap(Files.readAllBytes(file)))
                         .values()) {
                     add(file.resolveSibling(Long.toString(number)), new byte[8192]);
+                }
+                addOtherCatalogs(file.getParent());
+            }
+        }
+    }
+
+    /** A recorded {@code pg_class} names more catalogs than were recorded. They get empty files. */
+    private static void addOtherCatalogs(Path database) throws IOException {
+        Long file = NamingCatalog.allFilesIn(ByteBuffer.wrap(Files.readAllBytes(database.resolve(NamingCatalog.MAP))))
+                .get(NamingCatalog.RELATION.table());
+        byte[] pages = file == null ? new byte[0] : Files.readAllBytes(database.resolve(file.toString()));
+        for (int at = 0; at + 8192 <= pages.length; at += 8192) {
+            for (HeapRow row : new HeapPage(ByteBuffer.wrap(pages, at, 8192).slice()).rows()) {
+                int major = Integer.parseInt(Files.readString(database.resolve("../../PG_VERSION")).strip());
+                CatalogRow.LoggedFile logged = CatalogRow.LoggedFile.of(row.columns(), major).orElse(null);
+                if (logged != null && logged.number() < 16_384) {
+                    add(database.resolve(Long.toString(logged.number())), new byte[0]);
                 }
             }
         }
