@@ -154,7 +154,7 @@ final class PinnedSettingsTest {
             }
             server.stop();
 
-            String said = cluster.run("restore", "--in-place").said();
+            String said = cluster.run("restore", "--in-place", "--config-of-backup").said();
             server.start();
             try (Connection session = server.connect()) {
                 Cluster.awaitPromotion(session);

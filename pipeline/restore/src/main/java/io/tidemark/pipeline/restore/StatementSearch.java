@@ -45,7 +45,7 @@ record StatementSearch(
      * lack the newest one, so it is asked only if the required ones were searched and do not have any. A repository is searched only when it has
      * the last WAL of the server.
      *
-     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
+     * @param choice is asked if it is not certain which transaction ran the statement
      * @return if none contains it, fails with the first doubt, or else with the first "not found"; if none could be searched,
      *     with the failure of the first one
      */

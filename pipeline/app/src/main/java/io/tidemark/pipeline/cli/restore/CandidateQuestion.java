@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the transactions that may be the DELETE or the UPDATE of {@code --before}, and lets a person choose one. */
+/** Lists the transactions that may be the statement of {@code --before}, and lets a person choose one. */
 final class CandidateQuestion implements Candidates.Choice {
 
     private final Output err;
@@ -49,10 +49,7 @@ final class CandidateQuestion implements Candidates.Choice {
                     candidates.options(one));
         }
         table.print(err);
-        if (candidates.count() > listed.size()) {
-            err.println("These are the largest and the newest of " + candidates.count()
-                    + " transactions. --since leaves out earlier ones.");
-        }
+        candidates.selection().ifPresent(err::println);
         candidates.doubts().forEach(doubt -> err.println(Printable.of("There may be more: " + doubt + ".")));
         Optional<Integer> number = person == null
                 ? Optional.empty()

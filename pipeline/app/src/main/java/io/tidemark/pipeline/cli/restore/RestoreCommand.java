@@ -134,7 +134,7 @@ public final class RestoreCommand implements Verb, GroupedOptions {
     @Option(
             names = "--yes",
             description =
-                    "With --before: restore without asking. If several transactions match a DELETE or an UPDATE, the command fails. With --take-over: the old host is stopped. With --become: replace a cluster that no refresh has made.")
+                    "With --before: restore without asking. If several transactions match, the command fails. With --take-over: the old host is stopped. With --become: replace a cluster that no refresh has made.")
     boolean yes;
 
     @Option(

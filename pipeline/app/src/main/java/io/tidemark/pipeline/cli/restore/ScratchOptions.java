@@ -86,7 +86,7 @@ final class ScratchOptions {
     @Option(
             names = "--yes",
             description =
-                    "With --before: do not ask for confirmation. If several transactions match a DELETE or an UPDATE, the command fails.")
+                    "With --before: do not ask for confirmation. If several transactions match, the command fails.")
     boolean yes;
 
     @Option(names = "--json", description = "Print one JSON object.")

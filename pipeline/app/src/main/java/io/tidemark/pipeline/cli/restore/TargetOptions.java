@@ -62,7 +62,7 @@ final class TargetOptions {
     @Option(
             names = "--since",
             paramLabel = "T",
-            description = "With --before a DELETE or an UPDATE: search only the WAL from this time on.")
+            description = "With --before: search only the WAL from this time on.")
     @Nullable
     String since;
 

@@ -15,7 +15,6 @@ import io.tidemark.pipeline.search.find.WrittenTransaction;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -94,15 +93,11 @@ record RestoreAdvice(String brings, String command) {
                                         TargetTime.setting(time).replace("\"", ""))));
     }
 
-    /** Suggests a restore to just before the largest DELETE, and one for the largest UPDATE. */
+    /** Suggests a restore to just before the largest DELETE, and one for the largest UPDATE. Of equally large ones, none is offered. */
     private static List<RestoreAdvice> changes(List<TableChange> changes, GlobalOptions options) {
         List<RestoreAdvice> advice = new ArrayList<>();
         for (RowChange.Kind kind : List.of(RowChange.Kind.DELETED, RowChange.Kind.UPDATED)) {
-            changes.stream()
-                    .filter(change -> change.rows().of(kind) > 0)
-                    .max(Comparator.comparingLong(
-                                    (TableChange change) -> change.rows().of(kind))
-                            .thenComparing(change -> change.rows().time()))
+            changes.stream().filter(change -> change.mostOf().contains(kind)).findFirst()
                     .ifPresent(change -> advice.add(new RestoreAdvice(
                             "to restore to the moment before transaction "
                                     + change.rows().xid() + ", which "

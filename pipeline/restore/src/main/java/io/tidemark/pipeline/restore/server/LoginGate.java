@@ -15,7 +15,7 @@ public final class LoginGate {
     /** The options of a connection with which a superuser gets in. */
     public static final String PASS = "-c session_preload_libraries= -c local_preload_libraries=";
 
-    private static final String REASON = "this server stays closed until tidemark restore has finished";
+    private static final String REASON = "this server stays closed until its restore has finished";
 
     /** A role or a database may have its own value for one of the two. */
     private static final List<String> LINES = Stream.of("session_preload_libraries", "local_preload_libraries")

@@ -57,7 +57,7 @@ record StartRecord(
     /** Stores this record, and closes the server from its next start on. */
     void close() {
         JsonObject json = new JsonObject();
-        json.addProperty("what", "this server is closed to clients: run the same tidemark restore again");
+        json.addProperty("what", "this server is closed to clients: run the same restore again");
         json.addProperty("command", command);
         JsonArray all = new JsonArray();
         words.forEach(all::add);

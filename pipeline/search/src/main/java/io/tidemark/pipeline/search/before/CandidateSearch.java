@@ -31,13 +31,13 @@ import java.util.stream.Stream;
 /** Finds the transactions that deleted or updated rows of a table, along one path through the timelines. */
 record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, RowSearch rows) {
 
-    private static final int MOST_LISTED = 10;
+    
 
     /** Fails with {@link StatementAbsent} if no transaction fits, or with the error of a segment that may have one and cannot be read. */
     Candidates find(UndoneStatement statement, RowChange.Kind kind) {
         TimeWindow window = new TimeWindow(statement.since(), Instant.MAX);
         Lsn begin = window.begin(log, path);
-        LargestChanges found = new LargestChanges(kind, MOST_LISTED);
+        LargestChanges found = new LargestChanges(kind, Candidates.MOST_LISTED);
         UnsureChanges unsure = new UnsureChanges();
         RowSearch.Searched searched = rows.ofTable(
                 new WantedRows(statement.wanted(), statement.children(), Set.of(kind)), begin, LogSpan.END, commit -> {
@@ -71,7 +71,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                 listed,
                 found.count(),
                 doubts,
-                new WalEnds(log).spans(null).size() == 1 ? null : path.timeline());
+                new WalEnds(log).spans(null).size() == 1 ? null : path.timeline(), RemovedObjects::lsn);
     }
 
     private RefusedForSafety notFound(UndoneStatement statement, RowSearch.Searched searched) {

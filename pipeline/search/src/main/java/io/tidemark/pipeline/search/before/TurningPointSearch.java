@@ -8,9 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
-import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.ShownCommand;
-import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -29,40 +27,34 @@ import io.tidemark.pipeline.search.find.ArchivedPath;
 import io.tidemark.pipeline.search.find.SearchEnd;
 import io.tidemark.pipeline.search.names.DropSearch;
 import io.tidemark.pipeline.search.names.RemovedObjects;
-import io.tidemark.pipeline.search.names.WantedName;
 import io.tidemark.pipeline.search.rows.RowSearch;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE, or for those that may have run a DELETE or an
- * UPDATE. Searches along one timeline: the one that the user names, or the one that a restore to the newest moment follows.
+ * Searches one repository for the transactions that may have run a statement. If there are several, or there is a doubt, a person
+ * chooses. Searches along one timeline: the one that the user names, or the one that a restore to the newest moment follows.
  */
 public final class TurningPointSearch {
-    private static final int MOST_OTHERS = 10;
-    private static final int MOST_NAMES = 5;
+    
 
     private final String repository;
     private final ArchivedLog log;
     private final ArchivedPath path;
     private final Inventory inventory;
-    private final DropSearch removals;
+    private final RemovalSearch removals;
     private final RowSearch rows;
     private final SearchEnd end;
 
-    /** The removals that the search has passed, and whose objects have no known name. */
-    private final List<RemovedObjects> unnamed = new ArrayList<>();
+    
 
     private TurningPointSearch(
             String repository,
@@ -76,8 +68,8 @@ public final class TurningPointSearch {
         this.log = log;
         this.path = path;
         this.inventory = inventory;
-        this.removals = new DropSearch(log, inventory, cpu);
         this.rows = new RowSearch(log, inventory, path.spans(), cpu);
+ this.removals = new RemovalSearch(repository, log, path, new DropSearch(log, inventory, cpu), rows);
     }
 
     /**
@@ -85,7 +77,7 @@ public final class TurningPointSearch {
      * names similar objects.
      *
      * @param systems where to search, in this order; empty if the repository has only one. A DELETE or an UPDATE is searched only in the first
-     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
+     * @param choice is asked if it is not certain which transaction ran the statement
      */
     public static TurningPoint find(
             Repository repository,
@@ -111,9 +103,7 @@ public final class TurningPointSearch {
             }
             if (search != null) {
                 search.requireNoLaterOne(
-                        statement,
-                        Lsn.INVALID,
-                        "--system-identifier " + earlier.system()
+                        statement, "--system-identifier " + earlier.system()
                                 + " searches only the WAL from before the major upgrade, which has the one that was found");
             }
             return earlier;
@@ -194,70 +184,24 @@ public final class TurningPointSearch {
     }
 
     private TurningPoint search(UndoneStatement statement, Candidates.Choice choice) {
-        Optional<RowChange.Kind> kind = statement.rows();
-        if (kind.isEmpty()) {
-            return newestRemoval(statement);
-        }
-        Candidates candidates = new CandidateSearch(repository, log, path, rows).find(statement, kind.get());
+        Candidates candidates = statement.rows()
+                .map(kind -> new CandidateSearch(repository, log, path, rows).find(statement, kind))
+                .orElseGet(() -> removals.find(statement));
         RemovedObjects chosen = candidates.isCertain() ? candidates.listed().get(0) : choice.of(candidates);
-        return withLaterCommits(chosen, chosen.lsn(), List.of());
+        return withLaterCommits(
+                chosen,
+                candidates.position().apply(chosen),
+                candidates.listed().stream()
+                        .filter(other -> statement.rows().isEmpty() && other.lsn().isBefore(chosen.lsn()))
+                        .map(other -> new TurningPoint.Other(other, candidates.position().apply(other)))
+                        .toList());
     }
 
-    private TurningPoint newestRemoval(UndoneStatement statement) {
-        List<LogSpan> way = path.spans();
-        String column = statement.column();
-        Stream<RemovedObjects> matching = column == null
-                ? removals.newestFirst(way, statement.wanted(), unnamed::add).filter(statement::isOf)
-                : removals.newestOfColumn(way, statement.wanted(), column).stream();
-        List<TurningPoint.Other> found = matching.limit(1 + MOST_OTHERS)
-                .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
-                .toList();
-        Lsn newest = found.isEmpty() ? Lsn.INVALID : found.get(0).position();
-        // A segment that could not be read may hold a later statement of the same kind, or the only one.
-        Optional<TidemarkException> skipped = log.firstUnreadable(
-                segment -> segment.end(path.size()).isAfter(newest),
-                "may hold " + (found.isEmpty() ? "the " : "a later ") + statement + ", and",
-                found.isEmpty()
-                        ? "--time or --lsn restores to a point in the WAL before it"
-                        : "--lsn " + newest + " --exclusive restores to just before the last one that was found");
-        if (skipped.isPresent()) {
-            throw skipped.get();
-        }
-        if (found.isEmpty()) {
-            throw new StatementAbsent(new RefusedForSafety(
-                    "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
-                            + way.get(0).first() + " to "
-                            + way.get(way.size() - 1).last(),
-                    column != null
-                            ? "check the names of the table and the column. If it has just happened, run SELECT pg_catalog.pg_switch_wal() on the server, so that it is archived"
-                            : hint(
-                                    statement,
-                                    removals.newestFirst(way, WantedName.ANY)
-                                            .limit(1000)
-                                            .toList())));
-        }
-        requireNoLaterOne(
-                statement,
-                newest,
-                "--lsn " + newest + " --exclusive instead of --before restores to just before the one that was found");
-        return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
-    }
-
-    /** Fails if the WAL after the newest match has a gap, or removes something whose name is not known. */
-    private void requireNoLaterOne(UndoneStatement statement, Lsn newest, String hint) {
-        Stream.concat(
-                        unnamed.stream()
-                                .filter(one -> statement.isOf(one) && one.lsn().isAfter(newest))
-                                .map(one -> "transaction " + one.xid() + " has "
-                                        + one.objects().get(0).how() + " "
-                                        + one.objects().get(0) + ", at "
-                                        + removals.lastPositionWith(path.spans(), one)),
-                        rows.gapsFrom(newest).stream())
-                .findFirst()
-                .ifPresent(doubt -> {
-                    throw new RefusedForSafety(
-                            "a " + statement + " was found, but there may be a later one: " + doubt, hint);
-                });
+    /** Fails if this system's WAL, in which the statement was not found, has a gap or removes something whose name is not known. */
+    private void requireNoLaterOne(UndoneStatement statement, String hint) {
+        removals.doubts(statement, Lsn.INVALID, Lsn.INVALID).stream().findFirst().ifPresent(doubt -> {
+            throw new RefusedForSafety("a " + statement + " was found, but there may be a later one: " + doubt, hint);
+        });
     }
 
     /** The search reads the segments that were stored first. Their positions mean nothing on another branch, which may have a later statement too. */
@@ -304,24 +248,4 @@ public final class TurningPointSearch {
         return new TurningPoint(
                 repository, log.system(), removed, position, path.timeline(), later.get(), until.get(), others, end);
     }
-
-    private static String hint(UndoneStatement statement, List<RemovedObjects> all) {
-        String names = all.stream()
-                .flatMap(one -> one.objects().stream()
-                        .filter(object -> object.name() != null)
-                        .map(object -> new Near(
-                                statement.wanted().distance(object),
-                                object.how() + " " + (one.isDatabase() ? "database " : "") + object)))
-                .sorted(Comparator.comparingInt(Near::distance))
-                .map(Near::text)
-                .distinct()
-                .limit(MOST_NAMES)
-                .collect(Collectors.joining(", "));
-        return names.isEmpty()
-                ? "nothing was dropped or truncated there; `tidemark wal find` shows commits and restore points"
-                : "there were: " + names + "; `tidemark wal find --dropped` lists all";
-    }
-
-    /** A removed object, with the distance between its name and the one that was searched for. */
-    private record Near(int distance, String text) {}
 }

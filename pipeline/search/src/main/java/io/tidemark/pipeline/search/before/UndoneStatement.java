@@ -2,7 +2,6 @@ package io.tidemark.pipeline.search.before;
 
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.postgres.wal.RowChange;
-import io.tidemark.pipeline.search.names.RemovedObject;
 import io.tidemark.pipeline.search.names.RemovedObject.How;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param how what it does
  * @param wanted the object's name
  * @param children whether a DELETE or an UPDATE reaches partitions
- * @param since a DELETE or an UPDATE is searched for from this time on
+ * @param since it is searched for from this time on
  * @param column the one that an ALTER TABLE drops; null for other statements
  * @param hasCondition whether the user has written a WHERE, which no search can use
  */
@@ -160,13 +159,9 @@ public record UndoneStatement(
         }
     }
 
-    /** Returns the same DELETE or UPDATE, for which only the WAL from a time on is searched. */
+    /** Returns the same statement, for which only the WAL from a time on is searched. */
     public UndoneStatement notBefore(Instant time) {
-        if (!how.isOfRows()) {
-            throw new UsageError(
-                    "--since can be used only with --before 'delete from ...' or 'update ...'",
-                    "leave it out: the newest drop or truncation is taken");
-        }
+        
         return new UndoneStatement(how, wanted, children, time, column, hasCondition, remedy, reach);
     }
 
@@ -186,7 +181,13 @@ public record UndoneStatement(
     }
 
     boolean isOf(RemovedObjects removed) {
-        return removed.objects().stream().map(RemovedObject::how).anyMatch(how::equals);
+        Instant time = removed.time();
+        return (time == null || !time.isBefore(since)) && !partOf(removed).objects().isEmpty();
+    }
+
+    /** A transaction may truncate a table, and then drop it. */
+    RemovedObjects partOf(RemovedObjects removed) {
+        return removed.with(removed.objects().stream().filter(one -> one.how() == how).toList());
     }
 
     /** For messages: {@code drop of shop.orders}. */

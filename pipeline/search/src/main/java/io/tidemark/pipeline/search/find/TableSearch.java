@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ final class TableSearch {
                 .flatMap(LargestChanges::largest)
                 .distinct()
                 .sorted(Comparator.comparing(CommittedRows::time).thenComparing(CommittedRows::lsn))
-                .map(commit -> new TableChange(commit, at(commit), along.apply(at(commit))))
+                .map(commit -> new TableChange(commit, at(commit), along.apply(at(commit)), mostOf(commit)))
                 .toList();
         List<String> all = new ArrayList<>();
         Stream.concat(unsure.doubts().stream(), doubts.stream())
@@ -78,6 +79,12 @@ final class TableSearch {
                     + most + " of each: --count shows more.");
         }
         return new LogQuery.Found(List.of(), List.of(), changes, all);
+    }
+
+    private Set<RowChange.Kind> mostOf(CommittedRows commit) {
+        return Stream.of(RowChange.Kind.values())
+                .filter(kind -> largest.get(kind.ordinal()).isLargerThanAllOthers(commit))
+                .collect(Collectors.toSet());
     }
 
     private WalLocation at(CommittedRows commit) {

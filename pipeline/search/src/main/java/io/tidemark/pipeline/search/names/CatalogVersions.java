@@ -275,14 +275,24 @@ final class CatalogVersions {
         return null;
     }
 
+    /** Returns the relation that has a file of this number in another database; null if there is none. A database gets the files of its template. */
+    @Nullable
+    Version ownerInTemplate(long file) {
+        return databases.stream()
+                .flatMap(database -> files.getOrDefault(new Id(database, file), List.of()).stream())
+                .filter(one -> one.relation().rewrites() == 0)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Returns the version that has given a relation its next file before a position; null if there is none. Blocks. */
     @Nullable
     Version successor(long database, Version owner, Lsn at) {
+        boolean isOwn = files.containsKey(new Id(database, owner.relation().file()));
         return objects
-                .getOrDefault(
-                        new Key(NamingCatalog.RELATION, database, owner.row().oid()), List.of())
+                .getOrDefault(new Key(NamingCatalog.RELATION, database, owner.row().oid()), List.of())
                 .stream()
-                .dropWhile(one -> !one.equals(owner))
+                .dropWhile(one -> isOwn && !one.equals(owner))
                 .filter(one -> !one.lsn().isAfter(at)
                         && one.relation().file() != owner.relation().file()
                         && commitOf(one).isPresent())

@@ -1,23 +1,29 @@
 package io.tidemark.pipeline.search.names;
 
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
-import static io.tidemark.pipeline.base.control.Await.awaitFirst;
+import static io.tidemark.pipeline.base.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.log.SegmentLog;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Finds the newest transaction that has dropped a column. No index knows about columns, so it reads the WAL from its end. */
+/** Finds the transactions that have dropped a column. It reads the segments whose metadata does not rule that out. */
 final class ColumnSearch {
     private final ArchivedLog log;
     private final List<LogSpan> way;
@@ -35,38 +41,34 @@ final class ColumnSearch {
         this.spellings = ServerEncoding.spellings(column).toList();
     }
 
-    Optional<RemovedObjects> newest() {
-        List<NameSources.Stretch> stretches = sources.stretches(way);
-        for (int i = stretches.size() - 1; i >= 0; i--) {
-            Optional<RemovedObjects> found = newestIn(stretches.get(i));
-            if (found.isPresent()) {
-                return found;
-            }
+    /** Returns those that were committed in a stretch from a position on, the newest first. */
+    Stream<RemovedObjects> in(NameSources.Stretch stretch, Lsn from) {
+        List<LogSpan> spans =
+                LogSpan.between(way, Collections.max(List.of(from, stretch.from())), stretch.end(), log.segmentSize());
+        List<WalSegmentName> segments = awaitList(log.backwards(spans, LogFacts::mayDropColumns).map(SegmentLog::segment));
+        if (segments.isEmpty()) {
+            return Stream.empty();
         }
-        return Optional.empty();
+        TableNames names = sources.tables(way, stretch, stretch.end());
+        NamedTables named = names.named(wanted);
+        Set<TableNames.Id> tables = new HashSet<>(named.until().keySet());
+        tables.addAll(named.unsure());
+        return tables.isEmpty()
+                ? Stream.empty()
+                : segments.stream()
+                        .flatMap(segment -> in(segment, stretch, tables).stream())
+                        .map(drop -> drop.in(names.database(drop.database(), drop.lsn())));
     }
 
-    private Optional<RemovedObjects> newestIn(NameSources.Stretch stretch) {
-        TableNames names = sources.tables(way, stretch, stretch.end());
-        Set<TableNames.Id> tables = names.named(wanted).until().keySet();
-        if (tables.isEmpty()) {
-            return Optional.empty();
-        }
-        List<RemovedObjects> found = new ArrayList<>();
-        return awaitFirst(
-                        log.backwards(
-                                LogSpan.between(way, stretch.from(), stretch.end(), log.segmentSize()), facts -> true),
-                        one -> {
-                            awaitDone(log.records(one.segment(), record -> {
-                                Lsn at = record.start().lsn();
-                                if (!at.isBefore(stretch.from()) && at.isBefore(stretch.end())) {
-                                    dropIn(one.segment(), record, tables).ifPresent(found::add);
-                                }
-                            }));
-                            return !found.isEmpty();
-                        })
-                .map(any -> found.get(found.size() - 1))
-                .map(drop -> drop.in(names.database(drop.database(), drop.lsn())));
+    private Deque<RemovedObjects> in(WalSegmentName segment, NameSources.Stretch stretch, Set<TableNames.Id> tables) {
+        Deque<RemovedObjects> found = new ArrayDeque<>();
+        awaitDone(log.records(segment, record -> {
+            Lsn at = record.start().lsn();
+            if (!at.isBefore(stretch.from()) && at.isBefore(stretch.end())) {
+                dropIn(segment, record, tables).ifPresent(found::push);
+            }
+        }));
+        return found;
     }
 
     private Optional<RemovedObjects> dropIn(WalSegmentName segment, WalRecord record, Set<TableNames.Id> tables) {

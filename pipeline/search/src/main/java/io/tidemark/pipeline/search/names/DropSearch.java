@@ -41,23 +41,33 @@ public final class DropSearch {
      * @param way spans of one path through the timelines, the oldest first, without overlaps
      */
     public Stream<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted) {
-        return newestFirst(way, wanted, any -> {});
-    }
-
-    /** @param unnamed gets the objects that the stream passes, and that might fit if their whole names were known */
-    public Stream<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted, Consumer<RemovedObjects> unnamed) {
-        List<Stretch> stretches = new ArrayList<>(sources.stretches(way));
-        Collections.reverse(stretches);
-        return stretches.stream().flatMap(stretch -> in(way, stretch, wanted, unnamed));
+        return newestFirst(way, Lsn.INVALID, wanted, any -> {});
     }
 
     /**
-     * Returns the newest transaction that has dropped a column of a table.
-     *
-     * @param way as for {@link #newestFirst}
+     * @param from the stretches that end before it are not searched
+     * @param unnamed gets the objects that the stream passes, and that might fit if their whole names were known
      */
-    public Optional<RemovedObjects> newestOfColumn(List<LogSpan> way, WantedName table, String column) {
-        return new ColumnSearch(log, way, sources, table, column).newest();
+    public Stream<RemovedObjects> newestFirst(
+            List<LogSpan> way, Lsn from, WantedName wanted, Consumer<RemovedObjects> unnamed) {
+        return stretches(way, from).flatMap(stretch -> in(way, stretch, wanted, unnamed));
+    }
+
+    /** Does the same for the transactions that have dropped a column of a table. */
+    public Stream<RemovedObjects> newestFirst(List<LogSpan> way, Lsn from, WantedName table, String column) {
+        ColumnSearch search = new ColumnSearch(log, way, sources, table, column);
+        return stretches(way, from).flatMap(stretch -> search.in(stretch, from));
+    }
+
+    /** Returns whether a backup on the way has ended before a removal. */
+    public boolean followsABackup(List<LogSpan> way, RemovedObjects removed) {
+        return sources.stretches(way).get(0).end().isBefore(removed.lsn());
+    }
+
+    private Stream<Stretch> stretches(List<LogSpan> way, Lsn from) {
+        List<Stretch> stretches = new ArrayList<>(sources.stretches(way));
+        Collections.reverse(stretches);
+        return stretches.stream().filter(stretch -> stretch.end().isAfter(from));
     }
 
     /**
@@ -93,8 +103,7 @@ public final class DropSearch {
         }
         NameSources.Names names = sources.names(
                 way, stretch, catalogs, stored, segment -> segment.compareTo(last) <= 0 || stretch.backup() == null);
-        return new Replay(log, names.versions(), stretch)
-                .newestFirst(names.segments())
+        return new Replay(log, names.versions(), stretch, new Truncations(log, way, stretch, names, wanted)).newestFirst(names.segments())
                 .map(removed -> fitting(removed, wanted, names.versions(), unnamed))
                 .filter(removed -> !removed.objects().isEmpty())
                 .filter(removed -> wanted.what() != WantedName.What.SCHEMA

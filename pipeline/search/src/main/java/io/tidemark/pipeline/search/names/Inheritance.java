@@ -8,6 +8,7 @@ import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.postgres.wal.log.ChangedFiles;
 import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.search.names.StoredCatalogs.Link;
 import io.tidemark.pipeline.search.names.TableNames.Id;
 import java.util.ArrayDeque;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,13 +46,15 @@ public final class Inheritance {
     private final Set<RowPlace> unsure = new HashSet<>();
 
     private final Map<Id, Set<Id>> everChildren = new HashMap<>();
-    private final Set<Id> everBelow = new HashSet<>();
+    private final Map<Id, Set<Id>> everParents = new HashMap<>();
     private final Map<Long, List<Change>> open = new HashMap<>();
 
     private Lsn lastChange;
 
-    /** The changes of the transaction that is just committing. It has seen each of them from its record on. */
-    private List<Change> committing = List.of();
+    // The changes of the transaction that is just committing. It has seen each of them from its record on.
+    private final Map<RowPlace, Lsn> removedAt = new HashMap<>();
+
+ private final Map<RowPlace, Lsn> addedAt = new HashMap<>();
 
     public enum Below {
         NO,
@@ -109,11 +114,14 @@ public final class Inheritance {
         return lastChange;
     }
 
-    /** Takes a record that changes rows, and returns whether it may give a table a parent. */
-    public boolean take(WalRecord record, RelFileLocator file) {
+    /**
+     * Takes a record that changes rows.
+     *
+     * @param linked is told the parent and the child, if the record may give a table a parent
+     */
+    public void take(WalRecord record, RelFileLocator file, BiConsumer<Id, Id> linked) {
         if (file.relation() != ChangedFiles.INHERITS
-                && (moved.isEmpty() || !moved.contains(new Id(file.database(), file.relation())))) {
-            return false;
+                && (moved.isEmpty() || !moved.contains(new Id(file.database(), file.relation())))) { return;
         }
         RowPlace from = RowPlace.leftBy(record).orElse(null);
         RowPlace to = RowPlace.madeBy(record).orElse(null);
@@ -124,7 +132,7 @@ public final class Inheritance {
                         .orElse(null);
         lastChange = record.start().lsn();
         add(record.xid(), new Change(lastChange, link, from, to));
-        return link != null;
+        if (link != null) { linked.accept(link.parentId(), link.childId()); }
     }
 
     private void add(long xid, Change change) {
@@ -134,7 +142,7 @@ public final class Inheritance {
 
     private void note(Link link) {
         everChildren.computeIfAbsent(link.parentId(), first -> new HashSet<>()).add(link.childId());
-        everBelow.add(link.childId());
+        everParents.computeIfAbsent(link.childId(), first -> new HashSet<>()).add(link.parentId());
     }
 
     private void put(Link link) {
@@ -164,9 +172,13 @@ public final class Inheritance {
                 .flatMap(List::stream)
                 .toList();
         changes.forEach(this::insert);
-        committing = changes;
+        for (Change change : changes) {
+            Optional.ofNullable(change.from()).ifPresent(place -> removedAt.merge(place, change.lsn(), BinaryOperator.minBy(Lsn::compareTo)));
+            Optional.ofNullable(change.to()).ifPresent(place -> addedAt.merge(place, change.lsn(), BinaryOperator.maxBy(Lsn::compareTo)));
+        }
         between.run();
-        committing = List.of();
+        removedAt.clear();
+        addedAt.clear();
         Set<Long> unexplained = changes.stream()
                 .filter(change -> change.from() != null && change.to() == null && !rows.containsKey(change.from()))
                 .map(change -> requireNonNull(change.from()).database())
@@ -199,7 +211,7 @@ public final class Inheritance {
 
     /** Returns whether a table is known to have or to have had a parent. */
     public boolean hasHadParent(Id table) {
-        return everBelow.contains(table);
+        return everParents.containsKey(table);
     }
 
     /**
@@ -212,9 +224,8 @@ public final class Inheritance {
     }
 
     private boolean isSeen(RowPlace place, Lsn at) {
-        return committing.stream()
-                .noneMatch(
-                        change -> change.lsn().isBefore(at) ? place.equals(change.from()) : place.equals(change.to()));
+        Lsn added = addedAt.get(place);
+        return !removedAt.getOrDefault(place, LogSpan.END).isBefore(at) && (added == null || added.isBefore(at));
     }
 
     private Below isBelow(Id table, Set<Id> parents, Lsn at, Set<RowPlace> passed) {
@@ -233,10 +244,19 @@ public final class Inheritance {
 
     /** Returns the tables together with all that have been their partitions and children so far, also in open transactions. */
     public Set<Id> withChildren(Set<Id> tables) {
+        return reached(tables, everChildren);
+    }
+
+    /** Returns the tables that have been above a table so far. */
+    Set<Id> everAbove(Id table) {
+        return reached(everParents.getOrDefault(table, Set.of()), everParents);
+    }
+
+    private static Set<Id> reached(Set<Id> tables, Map<Id, Set<Id>> next) {
         Set<Id> all = new HashSet<>(tables);
         Deque<Id> left = new ArrayDeque<>(tables);
         while (!left.isEmpty()) {
-            everChildren.getOrDefault(left.pop(), Set.of()).stream()
+            next.getOrDefault(left.pop(), Set.of()).stream()
                     .filter(all::add)
                     .forEach(left::push);
         }

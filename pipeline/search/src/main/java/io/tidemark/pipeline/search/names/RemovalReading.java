@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -30,26 +31,21 @@ final class RemovalReading {
     }
 
     /** Blocks. */
-    static List<RemovedObject> of(CatalogVersions names, Removal removal) {
-        return new RemovalReading(names, removal).objects();
+    static List<RemovedObject> of(CatalogVersions names, Removal removal, List<Truncations.Truncation> truncations) {
+        return new RemovalReading(names, removal).objects(truncations);
     }
 
-    private List<RemovedObject> objects() {
+    private List<RemovedObject> objects(List<Truncations.Truncation> truncations) {
         removal.dropped().forEach(this::dropped);
-        boolean hasUnknownFiles = false;
-        for (long file : removal.files()) {
-            Version owner = names.ownerOf(new Id(removal.database(), file), removal.lsn());
-            hasUnknownFiles |= owner == null;
-            if (owner != null) {
-                truncated(owner);
-            }
-        }
-        if (!objects.isEmpty()) {
-            removal.locked().forEach(this::truncatedWithPartitions);
+        for (Truncations.Truncation one : truncations) {
+            Optional.ofNullable(names.at(key(one.table()), one.at()))
+                    .ifPresent(then -> objects.add(object(How.TRUNCATED, then)));
         }
         // If all files are known, the unnamed relations were temporary ones, whose files are not in the log. Nobody
         // needs them.
-        if (hasUnknownFiles) {
+        if (!unnamed.isEmpty()
+                && removal.files().stream()
+                        .anyMatch(file -> names.ownerOf(new Id(removal.database(), file), removal.lsn()) == null)) {
             unnamed.forEach(oid -> objects.add(new RemovedObject(How.DROPPED, oid, RelationKind.OTHER, null, null)));
         }
         return objects.stream()
@@ -69,37 +65,6 @@ final class RemovalReading {
                 && !names.isMadeBy(key(oid), removal.xid())
                 && !known.relation().kind().isPart()) {
             objects.add(object(How.DROPPED, known));
-        }
-    }
-
-    private void truncated(Version owner) {
-        long oid = owner.row().oid();
-        if (oid < BackupNames.FIRST_OF_USERS
-                || owner.relation().rewrites() != 0
-                || owner.relation().kind() != RelationKind.TABLE
-                || removal.dropped().contains(oid)) {
-            return;
-        }
-        // SET TABLESPACE also gives a table a new file without a copy.
-        Version next = names.successor(removal.database(), owner, removal.lsn());
-        Version now = names.at(key(oid), removal.lsn());
-        // A rewrite gives it the file of its copy, which has the copy's OID as its number.
-        boolean keepsRows = next != null
-                && (next.relation().tablespace() != owner.relation().tablespace()
-                        || removal.dropped().contains(next.relation().file()));
-        if (now != null && !keepsRows) {
-            objects.add(object(How.TRUNCATED, now));
-        }
-    }
-
-    /** Adds partitioned tables, which have no file of their own. */
-    private void truncatedWithPartitions(long oid) {
-        Version known = names.at(key(oid), removal.lsn());
-        if (known != null
-                && known.relation().kind() == RelationKind.PARTITIONED_TABLE
-                && !removal.dropped().contains(oid)
-                && objects.stream().anyMatch(one -> one.how() == How.TRUNCATED)) {
-            objects.add(object(How.TRUNCATED, known));
         }
     }
 

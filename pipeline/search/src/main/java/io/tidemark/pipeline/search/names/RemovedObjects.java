@@ -41,7 +41,7 @@ public record RemovedObjects(
         return new RemovedObjects(segment, lsn, xid, time, database, name, objects);
     }
 
-    RemovedObjects with(List<RemovedObject> others) {
+    public RemovedObjects with(List<RemovedObject> others) {
         return new RemovedObjects(segment, lsn, xid, time, database, databaseName, others);
     }
 }

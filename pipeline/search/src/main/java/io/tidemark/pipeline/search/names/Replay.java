@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds out what the segments of one stretch have removed, and how it was called. */
-record Replay(ArchivedLog log, CatalogVersions names, NameSources.Stretch stretch) {
+record Replay(ArchivedLog log, CatalogVersions names, NameSources.Stretch stretch, Truncations truncations) {
 
     /** A removal, which is examined only when somebody asks for it. */
     private record Found(Lsn lsn, Supplier<Optional<RemovedObjects>> objects) {}
@@ -55,7 +55,7 @@ record Replay(ArchivedLog log, CatalogVersions names, NameSources.Stretch stretc
     }
 
     private Optional<RemovedObjects> relations(Inspected segment, LogFacts.Removal removal) {
-        List<RemovedObject> objects = RemovalReading.of(names, removal);
+        List<RemovedObject> objects = RemovalReading.of(names, removal, truncations.of(removal));
         return objects.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new RemovedObjects(

@@ -6,11 +6,12 @@ import io.tidemark.pipeline.postgres.wal.log.ChangedFiles;
 import io.tidemark.pipeline.search.names.CatalogVersions.Key;
 import io.tidemark.pipeline.search.names.CatalogVersions.Version;
 import io.tidemark.pipeline.search.names.StoredCatalogs.Link;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public final class TableNames {
     private final List<StoredVersion<Link>> links;
     private final Set<Long> backedUp;
     private final Set<Long> fileNumbers;
+ private final Map<Long, Set<Id>> byRelation = new HashMap<>();
 
     /** A number that is unique only within its database: an OID or a file number. */
     public record Id(long database, long number) {}
@@ -137,17 +139,17 @@ public final class TableNames {
 
     /** Returns the partitions and children in the backup of the stretch. The caller gives it the WAL from there on. */
     public Inheritance inheritance(NameSources.Stretch stretch) {
-        return new Inheritance(links, filesOf(relation -> relation.number() == ChangedFiles.INHERITS), stretch.from());
+        return new Inheritance(links, filesOf(ChangedFiles.INHERITS), stretch.from());
     }
 
-    /** Returns the files that some relations have at any time in the stretch. */
-    public Set<Id> filesOf(Predicate<Id> relations) {
-        Set<Id> found = new HashSet<>();
-        versions.files().forEach((file, all) -> {
-            if (all.stream().anyMatch(one -> relations.test(new Id(file.database(), one.table())))) {
-                found.add(file);
-            }
-        });
-        return found;
+    /** Returns the files that the relations with an OID have at any time in the stretch, in any database. */
+    public Set<Id> filesOf(long relation) {
+        if (byRelation.isEmpty()) {
+            versions.files().forEach((file, all) -> all.forEach(
+                    one -> byRelation.computeIfAbsent(one.table(), first -> new HashSet<>()).add(file)));
+        }
+        return byRelation.getOrDefault(relation, Set.of());
     }
+
+    
 }

@@ -16,6 +16,8 @@ public final class LargestChanges implements Consumer<CommittedRows> {
     private final PriorityQueue<CommittedRows> kept;
     private @Nullable CommittedRows last;
     private long count;
+ private long mostRows;
+ private long withMostRows;
 
     public LargestChanges(RowChange.Kind kind, int most) {
         this(one -> one.of(kind), most);
@@ -30,6 +32,9 @@ public final class LargestChanges implements Consumer<CommittedRows> {
     @Override
     public void accept(CommittedRows transaction) {
         if (rows.applyAsLong(transaction) > 0) {
+            long own = rows.applyAsLong(transaction);
+            withMostRows = own > mostRows ? 1 : withMostRows + (own == mostRows ? 1 : 0);
+            mostRows = Math.max(mostRows, own);
             count++;
             last = transaction;
             kept.add(transaction);
@@ -42,6 +47,10 @@ public final class LargestChanges implements Consumer<CommittedRows> {
     /** Returns the transactions that were kept, in no order. */
     public Stream<CommittedRows> largest() {
         return kept.stream();
+    }
+
+    public boolean isLargerThanAllOthers(CommittedRows transaction) {
+        return withMostRows == 1 && rows.applyAsLong(transaction) == mostRows;
     }
 
     /** Returns the last transaction with such a change, however small; null if there was none. */

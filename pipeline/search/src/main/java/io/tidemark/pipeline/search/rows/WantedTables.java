@@ -9,10 +9,10 @@ import io.tidemark.pipeline.search.names.TableNames;
 import io.tidemark.pipeline.search.names.TableNames.Id;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for each changed row of one stretch whether it belongs to the table that is searched for, may belong to it, or belongs to another
@@ -27,18 +27,19 @@ final class WantedTables {
     /** The tables that were asked for, each with the position at which it loses the name. */
     private final Map<Id, Lsn> roots;
 
-    /** Null after a table has got a parent. */
-    private @Nullable Family family;
+    /** For each partition and child, the wanted tables above it. */
+    private final Map<Id, Set<Id>> above = new HashMap<>();
 
-    /**
-     * The tables whose rows may count.
-     *
-     * @param parents for each partition and child, the wanted tables above it
-     * @param unsure tables that may have the name, with their partitions
-     * @param templates the OIDs of tables with that name in any database, and of their partitions. A new database may have copies of them
-     * @param files of all of these
-     */
-    private record Family(Map<Id, Set<Id>> parents, Set<Id> unsure, Set<Long> templates, Set<Long> files) {}
+    /** The tables that may have the name, with their partitions. */
+    private final Set<Id> unsure = new HashSet<>();
+
+    /** The tables with that name in any database, with their partitions, if a new database may have copies of them. */
+    private final Set<Id> originals = new HashSet<>();
+
+    private final Set<Long> oidsOfOriginals = new HashSet<>();
+
+    /** The numbers of the files of all of these. */
+    private final Set<Long> files = new HashSet<>();
 
     /** @param later the tables that have the name at the end of the search. They count under their earlier names too */
     WantedTables(WantedRows wanted, TableNames names, Inheritance inheritance, Set<Id> later) {
@@ -48,6 +49,14 @@ final class WantedTables {
         this.children = wanted.children();
         this.roots = new HashMap<>(named.until());
         later.forEach(table -> roots.put(table, LogSpan.END));
+        for (Id root : roots.keySet()) {
+            addFiles(root);
+            addBelow(root, root);
+        }
+        withChildren(named.unsure()).forEach(this::addUnsure);
+        if (names.mayLackTables(named::mayBeIn)) {
+            withChildren(named.namesakes()).forEach(this::addOriginal);
+        }
     }
 
     /** Returns whether a table has the wanted name in this stretch. */
@@ -62,25 +71,34 @@ final class WantedTables {
     }
 
     boolean hasChildren() {
-        return !family().parents().isEmpty();
+        return !above.isEmpty();
     }
 
-    void noteNewChild() {
-        family = null;
+    /** Looks only at the new child and what is below it, because a table may get thousands of partitions. */
+    void noteLink(Id parent, Id child) {
+        List.copyOf(above.getOrDefault(parent, Set.of())).forEach(root -> addBelow(root, child));
+        if (roots.containsKey(parent)) {
+            addBelow(parent, child);
+        }
+        if (unsure.contains(parent)) {
+            withChildren(Set.of(child)).forEach(this::addUnsure);
+        }
+        if (originals.contains(parent)) {
+            withChildren(Set.of(child)).forEach(this::addOriginal);
+        }
     }
 
     /** Returns the numbers of the known files in which rows may count. */
     Set<Long> files() {
-        return family().files();
+        return files;
     }
 
     Belonging of(TableNames.Owner owner, Lsn at) {
         Id id = owner.id();
-        Family known = family();
         if (!owner.isKnown()) {
             // A database gets the file numbers of its template, and no other file has them.
             boolean isAnotherTables =
-                    names.knowsFile(id.number()) && !known.files().contains(id.number());
+                    names.knowsFile(id.number()) && !files.contains(id.number());
             return isAnotherTables || !named.mayBeIn(id.database())
                     ? Belonging.NONE
                     : new Belonging(Below.PERHAPS, Set.of());
@@ -88,8 +106,8 @@ final class WantedTables {
         if (hasTheName(id, at)) {
             return Belonging.WANTED;
         }
-        Set<Id> parents = known.parents().getOrDefault(id, Set.of());
-        if (known.unsure().contains(id) || mayBeACopy(id, known)) {
+        Set<Id> parents = Set.copyOf(above.getOrDefault(id, Set.of()));
+        if (unsure.contains(id) || mayBeACopy(id)) {
             return new Belonging(Below.PERHAPS, parents);
         }
         for (Id root : parents) {
@@ -108,39 +126,37 @@ final class WantedTables {
     }
 
     /** The WAL names a partition from a template when it is rewritten, but does not name its parent. */
-    private boolean mayBeACopy(Id table, Family known) {
-        return known.templates().contains(table.number())
+    private boolean mayBeACopy(Id table) { return oidsOfOriginals.contains(table.number())
                 && names.mayLackTablesOf(table.database())
                 && named.mayBeIn(table.database())
                 && !named.namesakes().contains(table)
                 && !inheritance.hasHadParent(table);
     }
 
-    private Family family() {
-        Family known = family;
-        if (known == null) {
-            Map<Id, Set<Id>> parents = new HashMap<>();
-            roots.keySet()
-                    .forEach(root -> withChildren(Set.of(root)).stream()
-                            .filter(table -> !table.equals(root))
-                            .forEach(table -> parents.computeIfAbsent(table, first -> new HashSet<>())
-                                    .add(root)));
-            Set<Id> unsure = withChildren(named.unsure());
-            Set<Long> templates = names.mayLackTables(named::mayBeIn)
-                    ? withChildren(named.namesakes()).stream().map(Id::number).collect(Collectors.toSet())
-                    : Set.of();
-            Set<Long> files = names
-                    .filesOf(table -> roots.containsKey(table)
-                            || parents.containsKey(table)
-                            || unsure.contains(table)
-                            || templates.contains(table.number()))
-                    .stream()
-                    .map(Id::number)
-                    .collect(Collectors.toSet());
-            known = new Family(parents, unsure, templates, files);
-            family = known;
+    private void addBelow(Id root, Id top) {
+        for (Id table : withChildren(Set.of(top))) {
+            if (!table.equals(root)) {
+                above.computeIfAbsent(table, first -> new HashSet<>()).add(root);
+                addFiles(table);
+            }
         }
-        return known;
+    }
+
+    private void addUnsure(Id table) {
+        unsure.add(table);
+        addFiles(table);
+    }
+
+    private void addOriginal(Id table) {
+        originals.add(table);
+        oidsOfOriginals.add(table.number());
+        names.filesOf(table.number()).forEach(file -> files.add(file.number()));
+    }
+
+    private void addFiles(Id table) {
+        names.filesOf(table.number()).stream()
+                .filter(file -> file.database() == table.database())
+                .forEach(file -> files.add(file.number()));
     }
 
     private Set<Id> withChildren(Set<Id> tables) {

@@ -19,6 +19,9 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
     /** The first file of {@code pg_inherits}, which says what is a partition of what. Other system catalogs are left out. */
     public static final long INHERITS = 2611;
 
+    /** Stands among the updated files for a commit that may drop a column. It is the first file of {@code pg_attribute}. */
+    public static final long DROPPED_COLUMN = 1249;
+
     public static final ChangedFiles NONE = new ChangedFiles(List.of(), List.of(), List.of(), RelationLengths.NONE);
 
     /** For a segment that a version without these lists has archived. */
@@ -100,6 +103,10 @@ public record ChangedFiles(List<Long> inserted, List<Long> updated, List<Long> d
                     && files.get(list).size() <= most) {
                 files.get(list).add(number);
             }
+        }
+
+        void addDroppedColumn() {
+            files.get(1).add(DROPPED_COLUMN);
         }
 
         ChangedFiles result(RelationLengths lengths) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.postgres.wal.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.Seam;
 import io.tidemark.pipeline.postgres.wal.heap.CatalogChange;
 import java.time.Instant;
@@ -324,6 +325,13 @@ public record LogFacts(
                 .toList();
         return NONE.and(
                 small.size() < removals.size() ? copy(checkpoints, small, cut).with(Part.REMOVALS) : this, most);
+    }
+
+    /** Returns false only if no commit drops a column. Facts without a seam are from a release that did not note this. */
+    public boolean mayDropColumns() {
+        return isCut(Part.REMOVALS)
+                || changed.mayChange(RowChange.Kind.UPDATED, Set.of(ChangedFiles.DROPPED_COLUMN))
+                || (seam == null && ends != null);
     }
 
     /** Returns the same facts without checkpoints, which are numerous and rarely needed. */

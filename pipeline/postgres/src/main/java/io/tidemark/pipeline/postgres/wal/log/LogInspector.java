@@ -126,6 +126,9 @@ public final class LogInspector implements SelectiveReading {
     @Override
     public void goesOn(int resourceManager, int operation, int totalLength) {
         cut.addAll(RecordsWithFacts.parts(resourceManager, operation));
+        if (resourceManager == RmgrId.STORAGE.number() && operation == RelationLengths.TRUNCATE) {
+            lengths.missed();
+        }
         if (totalLength > LONG_END_BYTES
                 && XactOperation.of(resourceManager, operation).isEnd()) {
             cut.add(Part.LONG_RECORD);
@@ -156,6 +159,9 @@ public final class LogInspector implements SelectiveReading {
         }
         Optional<EndRecord> end = EndRecord.of(record);
         if (end.isPresent()) {
+            if (end.get().isCommit() && end.get().completion().invalidations() > 0 && XactData.mayDropColumns(record)) {
+                changed.addDroppedColumn();
+            }
             ended(end.get());
             return;
         }

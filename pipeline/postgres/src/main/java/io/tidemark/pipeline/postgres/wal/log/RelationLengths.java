@@ -87,6 +87,11 @@ public record RelationLengths(List<Length> grown, List<Length> truncated, boolea
             add(grown, length, LONGER);
         }
 
+        /** Notes a record that continues in the next segment. */
+        void missed() {
+            isShortened = true;
+        }
+
         void truncated(Length length) {
             add(truncated, length, SHORTER);
         }

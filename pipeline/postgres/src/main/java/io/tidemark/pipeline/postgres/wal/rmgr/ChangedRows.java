@@ -32,7 +32,7 @@ final class ChangedRows {
     /** Returns a test by OID whether the transaction has changed the definition of a relation. */
     static LongPredicate relations(WalRecord record, long database) {
         Set<Long> changed = all(record, database).stream()
-                .filter(message -> message.cache() == RELATION_CACHE)
+                .filter(Message::isOfRelation)
                 .map(message -> Integer.toUnsignedLong(message.hash()))
                 .collect(Collectors.toSet());
         return areAllHeld(record) ? changed::contains : oid -> true;
@@ -45,7 +45,9 @@ final class ChangedRows {
     }
 
     /** Tells one cache that the row with this hash of its key has changed. */
-    record Message(int cache, int hash) {}
+    record Message(int cache, long database, int hash) {
+ boolean isOfRelation() { return cache == RELATION_CACHE; }
+}
 
     /** Returns the messages about rows of one database, in their order; none if the record is no commit. */
     static List<Message> of(WalRecord record, long database) {
@@ -56,6 +58,11 @@ final class ChangedRows {
     }
 
     private static List<Message> all(WalRecord record, long database) {
+        return all(record).stream().filter(message -> message.database() == database).toList();
+    }
+
+    /** Returns the messages of all kinds and databases. */
+    static List<Message> all(WalRecord record) {
         if (!(MainData.of(record) instanceof XactData.Commit)) {
             return List.of();
         }
@@ -67,9 +74,7 @@ final class ChangedRows {
             long ofDatabase = in.unsigned("database");
             int hash = in.number("hash");
             in.skip("padding", MESSAGE_BYTES - 12);
-            if (ofDatabase == database) {
-                found.add(new Message(cache, hash));
-            }
+            found.add(new Message(cache, ofDatabase, hash));
         }
         return found;
     }

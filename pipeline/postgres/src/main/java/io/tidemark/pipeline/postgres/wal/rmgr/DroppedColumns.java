@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -30,13 +31,37 @@ final class DroppedColumns {
 
     private DroppedColumns() {}
 
+    /** Returns false only if the commit drops no column of any table. */
+    static boolean mayBeIn(WalRecord record) {
+        List<ChangedRows.Message> all = ChangedRows.all(record);
+        int[] tables = all.stream()
+                .filter(ChangedRows.Message::isOfRelation)
+                .mapToInt(message -> ChangedRows.hash(message.hash()))
+                .distinct()
+                .toArray();
+        for (int i = 1; i < all.size(); i++) {
+            if (all.get(i).cache() >= 0 && all.get(i).cache() == all.get(i - 1).cache()) {
+                for (int table : tables) {
+                    if (isOfNewName(all.get(i), table)) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return !ChangedRows.areAllHeld(record);
+    }
+
+    private static boolean isOfNewName(ChangedRows.Message message, int ofTable) {
+        return NEW_NAMES.contains(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE));
+    }
+
     static boolean include(WalRecord record, long database, long table, byte[] column) {
         int ofTable = ChangedRows.hash((int) table);
         ChangedRows.Message before = null;
         for (ChangedRows.Message message : ChangedRows.of(record, database)) {
             if (before != null
                     && before.cache() == message.cache()
-                    && NEW_NAMES.contains(Integer.rotateRight(message.hash() ^ ofTable, Byte.SIZE))
+                    && isOfNewName(message, ofTable)
                     && Integer.rotateRight(before.hash() ^ ofTable, Byte.SIZE) == hash(column)) {
                 return true;
             }

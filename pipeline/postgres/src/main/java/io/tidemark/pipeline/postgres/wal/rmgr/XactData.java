@@ -37,6 +37,11 @@ public sealed interface XactData extends MainData {
         return DroppedColumns.include(record, database, table, column);
     }
 
+    /** Returns false only if the record commits no drop of a column. */
+    static boolean mayDropColumns(WalRecord record) {
+        return DroppedColumns.mayBeIn(record);
+    }
+
     /** The end of a transaction, or of a prepared one: then {@link Completion#prepared} says which. */
     record Commit(Completion completion) implements XactData {}
 

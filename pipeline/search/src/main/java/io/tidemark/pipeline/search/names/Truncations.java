@@ -1,0 +1,122 @@
+package io.tidemark.pipeline.search.names;
+
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+import static io.tidemark.pipeline.base.control.Await.awaitEach;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts.Removal;
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
+import io.tidemark.pipeline.postgres.wal.log.RelationLengths.Length;
+import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
+import io.tidemark.pipeline.search.names.CatalogVersions.Key;
+import io.tidemark.pipeline.search.names.CatalogVersions.Version;
+import io.tidemark.pipeline.search.names.TableNames.Id;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds the tables that the commits of one stretch have truncated. TRUNCATE gives a table a new file, as a rewrite does. But it empties the file in
+ * place if its own transaction has made that file. Blocks. For one thread.
+ *
+ * <p>Source: PostgreSQL 15 to 19, commands/tablecmds.c, ExecuteTruncateGuts.
+ */
+final class Truncations {
+    private final ArchivedLog log;
+    private final List<LogSpan> way;
+    private final CatalogVersions names;
+    private final TruncatedParents parents;
+    private final Map<Lsn, List<Truncation>> withFiles = new HashMap<>();
+
+    /** @param at where the table had the name by which the statement called it */
+    record Truncation(long table, Lsn at) {}
+
+    /** @param wanted other partitioned tables are left out */
+    Truncations(ArchivedLog log, List<LogSpan> way, NameSources.Stretch stretch, NameSources.Names names, WantedName wanted) {
+        this.log = log;
+        this.way = way;
+        this.names = names.versions();
+        this.parents = new TruncatedParents(log, way, stretch, names, wanted, this::ofFiles);
+    }
+
+    List<Truncation> of(Removal removal) {
+        List<Truncation> all = new ArrayList<>(ofFiles(removal));
+        if (!all.isEmpty()) {
+            all.addAll(parents.of(removal));
+        }
+        return all;
+    }
+
+    private List<Truncation> ofFiles(Removal removal) {
+        return withFiles.computeIfAbsent(removal.lsn(), any -> {
+            Set<Long> dropped = new HashSet<>(removal.dropped());
+            List<Truncation> found = new ArrayList<>();
+            for (long file : removal.files()) {
+                Version owner = names.ownerOf(new Id(removal.database(), file), removal.lsn());
+                owner = owner == null ? names.ownerInTemplate(file) : owner;
+                if (owner != null
+                        && owner.row().oid() >= BackupNames.FIRST_OF_USERS
+                        && owner.relation().rewrites() == 0
+                        && owner.relation().kind() == RelationKind.TABLE) {
+                    add(removal, dropped, owner, found);
+                }
+            }
+            return found;
+        });
+    }
+
+    private void add(Removal removal, Set<Long> dropped, Version owner, List<Truncation> found) {
+        long table = owner.row().oid();
+        Version next = names.successor(removal.database(), owner, removal.lsn());
+        if (next == null) {
+            if (!dropped.contains(table)) {
+                found.add(new Truncation(table, removal.lsn()));
+            }
+            return;
+        }
+        // A rewrite gives the table the file of its copy, which has the copy's OID as its number. SET TABLESPACE makes no copy.
+        boolean keepsRows = next.relation().tablespace() != owner.relation().tablespace()
+                || dropped.contains(next.relation().file());
+        if (!keepsRows) {
+            found.add(new Truncation(table, next.lsn()));
+        }
+        boolean isRenamed = names.names(new Key(NamingCatalog.RELATION, removal.database(), table)).stream()
+                .anyMatch(name -> name.lsn().isAfter(next.lsn()) && name.lsn().isBefore(removal.lsn()));
+        if (keepsRows || isRenamed) {
+            inPlace(removal, next).forEach(at -> found.add(new Truncation(table, at)));
+        }
+    }
+
+    /** The transaction holds the table's lock, so nobody else can empty its new file before the commit. */
+    private List<Lsn> inPlace(Removal removal, Version withFile) {
+        Length emptied = new Length(removal.database(), withFile.relation().file(), 0);
+        List<Lsn> found = new ArrayList<>();
+        awaitEach(
+                log.forwards(
+                        LogSpan.between(way, withFile.lsn(), removal.lsn().plus(1), log.segmentSize()),
+                        facts -> facts.xids() != null && facts.xids().greatest() >= removal.xid() && mayHave(facts, emptied)),
+                segment -> awaitDone(log.records(segment.segment(), record -> {
+                    if (record.start().lsn().isBefore(removal.lsn())
+                            && Length.truncatedBy(record).filter(emptied::equals).isPresent()) {
+                        found.add(record.start().lsn());
+                    }
+                })));
+        return found;
+    }
+
+    /** Facts without a seam are from a release that did not note lengths. Nor is a record noted whose header continues in the next segment. */
+    private static boolean mayHave(LogFacts facts, Length emptied) {
+        RelationLengths lengths = facts.changed().lengths();
+        return facts.seam() == null
+                || !facts.changed().isExact()
+                || lengths.isShortened()
+                || lengths.truncated().contains(emptied);
+    }
+}
