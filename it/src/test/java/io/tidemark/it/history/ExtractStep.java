@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -32,8 +31,9 @@ final class ExtractStep {
      * @param options with which a rehearsal of the target has passed
      */
     static void run(History history, Target target, List<String> options) throws IOException {
-        List<String> tables = List.copyOf(
-                new TreeSet<>(target.expected().get(0).contents().tables().keySet()));
+        // A rescue of an empty table is refused.
+        List<String> tables = new TreeMap<>(target.expected().get(0).contents().tables())
+                .entrySet().stream().filter(table -> !table.getValue().isEmpty()).map(Map.Entry::getKey).toList();
         if (tables.isEmpty() || target.expected().size() > 1) {
             return;
         }
@@ -61,7 +61,9 @@ final class ExtractStep {
         Backups.online(history);
         String table = history.production().newName("fresh");
         Map<Integer, String> rows = Map.of();
-        for (int size : List.of(3, 40)) {
+ String since = "";
+ for (int size : List.of(3, 40)) {
+ since = Cluster.text(history.production().session(), "SELECT clock_timestamp()");
             Writes.create(history, table, "");
             Writes.transaction(history, table, size);
             history.archiveEverything();
@@ -73,8 +75,7 @@ final class ExtractStep {
                 "--table",
                 table,
                 "--before",
-                "drop table " + table,
-                "--system-identifier",
+                "drop table " + table, "--since", since, "--system-identifier",
                 history.era().system(),
                 "--timeline",
                 Long.toString(CommitLedger.timeline(history.production().session())),

@@ -44,7 +44,7 @@ final class VersionTest {
                 """.formatted(scratch))
                 .toString();
         String data = scratch.resolve("data").toString();
-        tidemark("restore", "--config", configuration, "--to", data, "--immediate");
+        tidemark("restore", "--config", configuration, "--to", data, "--immediate", "--as-copy");
         assertThat(shell(frozen + "/fill-in data").code()).isZero();
         List<Path> before = manifests();
 

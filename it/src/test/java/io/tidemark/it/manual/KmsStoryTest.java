@@ -220,7 +220,7 @@ final class KmsStoryTest {
         shell("tidemark daemon stop");
         Programs.Running service =
                 programs().start(List.of("sh", "-c", "exec tidemark daemon --config $TIDEMARK_CONFIG"), host);
-        Pattern taken = Pattern.compile("\"taken\": ?[1-9]");
+        Pattern taken = Pattern.compile("\"schedule\": ?\\{[^{}]*\"taken\": ?[1-9]");
         Cluster.await(
                 server,
                 () -> service.endsWithin(Duration.ofSeconds(5))

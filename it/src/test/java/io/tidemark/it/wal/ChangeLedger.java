@@ -24,7 +24,8 @@ final class ChangeLedger {
         DELETED,
         DROPPED,
         TRUNCATED,
-        /** A table has got a name, which its transaction may take away again before anybody else sees it. */
+ COLUMN_DROPPED,
+ /** A table has got a name, which its transaction may take away again before anybody else sees it. */
         NAMED
     }
 
@@ -93,9 +94,15 @@ final class ChangeLedger {
     /** Returns the names under which a transaction has changed rows. */
     List<String> changedBy(long xid) {
         return committed.getOrDefault(xid, List.of()).stream()
-                .filter(entry -> entry.kind() != Kind.NAMED)
-                .map(entry -> entry.line().get(0).name())
+                .filter(entry -> entry.kind() != Kind.NAMED).map(entry -> entry.line().get(0).name())
                 .toList();
+    }
+
+    /** Returns the transactions with an entry that meets a condition. */
+    Set<Long> with(Predicate<Entry> condition) {
+        Set<Long> xids = new TreeSet<>(committed.keySet());
+        xids.removeIf(xid -> committed.get(xid).stream().noneMatch(condition));
+        return xids;
     }
 
     /** Returns by transaction the tables that it has dropped or truncated. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,8 +38,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class DrawnSearchTest {
     private static final int STEPS = 600;
     private static final String DOUBT = "There may be more: ";
-    private static final Pattern LISTED = Pattern.compile("(?m)^\\s*\\d+\\s+(\\d+)\\s+\\d+ rows? of ");
-    private static final Pattern CHOSEN = Pattern.compile("LSN \\S+, transaction (\\d+)");
+    private static final Pattern LISTED = Pattern.compile("(?m)^\\s*\\d+\\s+(\\d+)\\s+\\S.* --exclusive");
+    private static final Pattern NAMED = Pattern.compile("\"\\w+\\.\\w+(\\.[tpr]\\d+)\"");
+ private static final Pattern CHOSEN = Pattern.compile("LSN \\S+, transaction (\\d+)");
 
     private final TestEnvironment environment;
     private final List<String> doubtful = new ArrayList<>();
@@ -77,6 +79,9 @@ final class DrawnSearchTest {
             for (String name : ledger.names()) {
                 judgeFind(cluster, ledger, name, wrong);
                 judgeBefore(cluster, ledger, name, random.nextBoolean() ? Kind.DELETED : Kind.UPDATED, wrong);
+                for (Kind kind : List.of(Kind.DROPPED, Kind.TRUNCATED, Kind.COLUMN_DROPPED)) {
+                    judgeRemoval(cluster, ledger, name, kind, wrong);
+                }
             }
             judgeLosses(cluster, ledger, wrong);
             System.out.println("seed " + seed + ": " + wrong.size() + " wrong; so far " + answers + " answers, "
@@ -107,7 +112,7 @@ final class DrawnSearchTest {
                     found.merge(
                             xid, rows.get(kind.name().toLowerCase(Locale.ROOT)).getAsLong(), Long::sum);
                     String table = rows.get("table").getAsString();
-                    if (kind == Kind.INSERTED && !ledger.changedBy(xid).contains(table.replace("postgres.", ""))) {
+                    if (kind == Kind.INSERTED && !ledger.changedBy(xid).contains(table.substring(table.indexOf('.') + 1))) {
                         wrong.add(name + ": transaction " + xid + " has changed " + ledger.changedBy(xid) + ", not "
                                 + table);
                     }
@@ -128,19 +133,8 @@ final class DrawnSearchTest {
 
     private void judgeBefore(Cluster cluster, ChangeLedger ledger, String name, Kind kind, List<String> wrong) {
         String statement = (kind == Kind.DELETED ? "delete from " : "update ") + name;
-        String copy = cluster.directory() + "/copy";
-        Programs.Outcome outcome = cluster.product()
-                .run(
-                        "restore",
-                        "--dry-run",
-                        "--yes",
-                        "--to",
-                        copy + "/data",
-                        "--tablespace-map",
-                        cluster.directory() + "/other=" + copy + "/other",
-                        "--before",
-                        statement);
-        String said = outcome.said();
+        Programs.Outcome outcome = before(cluster, statement);
+ String said = outcome.said();
         if (count(statement, said)) {
             assertThat(outcome.exit()).as(said).isEqualTo(8);
             return;
@@ -167,6 +161,40 @@ final class DrawnSearchTest {
         }
     }
 
+    private static Programs.Outcome before(Cluster cluster, String statement) {
+        String copy = cluster.directory() + "/copy";
+        return cluster.product()
+                .run("restore", "--dry-run", "--yes", "--to", copy + "/data", "--tablespace-map", cluster.directory() + "/other=" + copy + "/other", "--before", statement);
+    }
+
+    /** A statement that has run is chosen only if it is the one match. Otherwise the list has it. */
+    private void judgeRemoval(Cluster cluster, ChangeLedger ledger, String name, Kind kind, List<String> wrong) {
+        Set<Long> needed = ledger.with(entry -> entry.kind() == kind && entry.rows() > 0 && entry.line().get(0).name().equals(name));
+        if (needed.isEmpty()) {
+            return;
+        }
+        String statement = switch (kind) {
+            case DROPPED -> "drop table " + name;
+            case TRUNCATED -> "truncate " + name;
+            default -> "alter table " + name + " drop column extra";
+        };
+        Programs.Outcome outcome = before(cluster, statement);
+        String said = outcome.said();
+        if (count(statement, said)) {
+            assertThat(outcome.exit()).as(said).isEqualTo(8);
+            return;
+        }
+        boolean asks = said.contains(" transactions match ");
+        List<Long> found = numbers(asks ? LISTED : CHOSEN, said);
+        boolean isRight = asks || outcome.succeeded()
+                ? ledger.with(entry -> entry.kind() == kind).containsAll(found) && (found.size() >= 10 || found.containsAll(needed))
+                // The only transaction was committed before the first backup ended.
+                : needed.size() == 1 && said.contains("backup") && !said.contains(" was found in the WAL");
+        if (!isRight) {
+            wrong.add("--before '" + statement + "' should find " + needed + ":\n" + said);
+        }
+    }
+
     private static void judgeLosses(Cluster cluster, ChangeLedger ledger, List<String> wrong) {
         Map<Long, String> found = new TreeMap<>();
         for (JsonElement event : find(cluster, "--dropped").getAsJsonArray("events")) {
@@ -176,12 +204,15 @@ final class DrawnSearchTest {
             String events = found.containsKey(xid) ? found.remove(xid) : "";
             for (ChangeLedger.Entry entry : entries) {
                 String name = entry.line().get(0).name();
-                // The event has the names at the commit, and a truncated table may have got another one by then.
-                String sign = entry.kind() == Kind.DROPPED ? name.substring(name.indexOf('.')) + '"' : "names";
+                String sign = name.substring(name.indexOf('.')) + '"';
                 if (entry.rows() > 0 && !events.contains(sign)) {
                     wrong.add("transaction " + xid + " has " + entry.kind() + " " + name + ", not " + events);
                 }
             }
+            NAMED.matcher(events).results()
+                    .map(named -> named.group(1))
+                    .filter(named -> entries.stream().flatMap(entry -> entry.line().stream()).noneMatch(table -> table.name().endsWith(named)))
+                    .forEach(named -> wrong.add("transaction " + xid + " has lost nothing of " + named + ": " + events));
         });
         found.values().forEach(event -> wrong.add("nothing was lost in " + event));
     }

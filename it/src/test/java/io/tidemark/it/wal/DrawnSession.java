@@ -23,6 +23,10 @@ final class DrawnSession implements AutoCloseable {
             c.oid IN (WITH RECURSIVE up(oid) AS (SELECT inhparent FROM pg_inherits WHERE inhrelid = %d
             UNION SELECT inhparent FROM pg_inherits, up WHERE inhrelid = up.oid) SELECT oid FROM up)""";
 
+    private static final String BELOW = """
+            c.oid IN (WITH RECURSIVE down(oid) AS (SELECT %d::oid UNION SELECT inhrelid FROM pg_inherits, down
+            WHERE inhparent = down.oid AND NOT inhdetachpending) SELECT oid FROM down)""";
+
     private final Connection session;
     private final ChangeLedger ledger;
     private final List<Entry> entries = new ArrayList<>();
@@ -36,7 +40,7 @@ final class DrawnSession implements AutoCloseable {
     private boolean isOpen;
 
     /** A transaction that waits for COMMIT PREPARED. */
-    record Prepared(long xid, List<Entry> entries) {}
+    record Prepared(long xid, String database, List<Entry> entries) {}
 
     DrawnSession(Connection session, ChangeLedger ledger) throws SQLException {
         this.session = session;
@@ -108,13 +112,30 @@ final class DrawnSession implements AutoCloseable {
     }
 
     void truncate(int step, Table table) throws SQLException {
-        String file = "SELECT pg_relation_filenode(" + table.oid() + ")";
-        List<String> before = texts(file);
-        run("TRUNCATE ONLY " + table.name());
-        // A file that the transaction has just made is emptied in place. The manual says that no search finds that.
-        if (!texts(file).equals(before)) {
-            lost(step, Kind.TRUNCATED, table);
+        List<Table> emptied = tables(BELOW.formatted(table.oid()));
+        run("TRUNCATE " + table.name());
+        // A partitioned table has no rows of its own, so it loses something only through a partition that is older than the transaction.
+        boolean hasOldFile = tables(BELOW.formatted(table.oid()) + " AND relkind = 'r'").stream().anyMatch(one -> older.contains(one.oid()));
+        for (Table one : emptied) {
+            boolean hasFile = !texts("SELECT 1 FROM pg_class WHERE relkind = 'r' AND oid = " + one.oid()).isEmpty();
+            List<Table> line = new ArrayList<>(List.of(one));
+            line.addAll(parents(one.oid()));
+            entries.add(new Entry(step, Kind.TRUNCATED, line, older.contains(one.oid()) && (hasFile || (one.equals(table) && hasOldFile)) ? 1 : 0));
         }
+    }
+
+    void dropColumn(int step, Table table) throws SQLException {
+        run("ALTER TABLE " + table.name() + " ADD IF NOT EXISTS extra integer; ALTER TABLE " + table.name() + " DROP extra");
+        lost(step, Kind.COLUMN_DROPPED, table);
+    }
+
+    /** Returns whether the open transaction has dropped or truncated something. */
+    boolean hasLosses() {
+        return hasLosses(entries);
+    }
+
+    static boolean hasLosses(List<Entry> all) {
+        return all.stream().anyMatch(entry -> entry.kind() == Kind.DROPPED || entry.kind() == Kind.TRUNCATED);
     }
 
     /** An entry has one row if a search must report it. */
@@ -148,7 +169,7 @@ final class DrawnSession implements AutoCloseable {
     }
 
     Prepared prepare() throws SQLException {
-        Prepared prepared = new Prepared(xid(), List.copyOf(entries));
+        Prepared prepared = new Prepared(xid(), session.getCatalog(), List.copyOf(entries));
         end("PREPARE TRANSACTION '" + prepared.xid() + "'");
         return prepared;
     }

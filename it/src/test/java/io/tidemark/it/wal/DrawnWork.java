@@ -10,11 +10,15 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Lets three clients take turns with rows, DDL, savepoints and prepared transactions. Between their statements come vacuums, backups and crashes. */
+/** Lets four clients in two databases take turns with rows, DDL, savepoints and prepared transactions. Between their statements come vacuums, backups and crashes. */
 final class DrawnWork {
-    private static final int CLIENTS = 3;
+    private static final int CLIENTS = 4;
+
+ /** Both begin with the same tables. Each has every second client. */
+ private static final List<String> DATABASES = List.of("postgres", "shop_test");
     private static final int FIRST_TABLES = 7;
     private static final int FEWEST_TABLES = 8;
 
@@ -43,12 +47,17 @@ final class DrawnWork {
 
     /** Does the work, and archives all its WAL. */
     ChangeLedger run(int count) throws SQLException {
-        connect();
-        outside().run("CREATE SCHEMA shop");
-        outside().run("CREATE TABLESPACE other LOCATION '" + cluster.newDirectory("other") + "'");
-        for (int i = 0; i < FIRST_TABLES; i++) {
-            outside().run(statements.creation(i % 2 == 0 ? "public" : "shop"));
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "CREATE DATABASE " + DATABASES.get(1));
         }
+        connect();
+        outside(0).run("CREATE TABLESPACE other LOCATION '" + cluster.newDirectory("other") + "'");
+        StringBuilder first = new StringBuilder("CREATE SCHEMA shop");
+        for (int i = 0; i < FIRST_TABLES; i++) {
+            first.append("; ").append(statements.creation(i % 2 == 0 ? "public" : "shop"));
+        }
+        outside(0).run(first.toString());
+        outside(1).run((cluster.isEncrypted() ? "CREATE EXTENSION pg_tde; " : "") + first);
         int firstBackup = random.nextInt(count / 2);
         for (step = 0; step < count; step++) {
             int drawn = random.nextInt(1000);
@@ -63,7 +72,7 @@ final class DrawnWork {
             } else {
                 work(random.nextInt(CLIENTS));
             }
-            ledger.seen(step, new HashSet<>(outside().tables()));
+            noteTables();
         }
         return finish();
     }
@@ -78,7 +87,7 @@ final class DrawnWork {
             endPrepared();
         }
         backup.join();
-        ledger.seen(step, new HashSet<>(outside().tables()));
+        noteTables();
         disconnect();
         try (Connection session = server.connect()) {
             Cluster.archiveEverything(session);
@@ -87,8 +96,7 @@ final class DrawnWork {
     }
 
     private void connect() throws SQLException {
-        for (int i = 0; i <= CLIENTS; i++) {
-            sessions.add(new DrawnSession(server.connect(), ledger));
+        for (int i = 0; i < CLIENTS + DATABASES.size(); i++) { sessions.add(new DrawnSession(server.connect(DATABASES.get(i % 2)), ledger));
         }
     }
 
@@ -99,9 +107,15 @@ final class DrawnWork {
         sessions.clear();
     }
 
-    /** Returns the session that never has a transaction. */
-    private DrawnSession outside() {
-        return sessions.get(CLIENTS);
+    /** Returns the session of a database that never has a transaction. */
+    private DrawnSession outside(int database) {
+        return sessions.get(CLIENTS + database);
+    }
+
+    private void noteTables() throws SQLException {
+        Set<Table> all = new HashSet<>(outside(0).tables());
+        all.addAll(outside(1).tables());
+        ledger.seen(step, all);
     }
 
     private void note(String what) {
@@ -123,26 +137,27 @@ final class DrawnWork {
     private void crash() throws SQLException {
         note("crash");
         backup.join();
-        outside().run("SELECT pg_switch_wal()");
+        outside(0).run("SELECT pg_switch_wal()");
         server.stopWithItsCommands();
         disconnect();
         server.start();
         connect();
-        outside().run("CHECKPOINT");
+        outside(0).run("CHECKPOINT");
     }
 
     private void maintain() throws SQLException {
-        Table table = statements.oneOf(outside().tables());
-        String statement = statements.maintenance(table.name(), parent(outside(), table));
+        DrawnSession outside = outside(random.nextInt(2));
+        Table table = statements.oneOf(outside.tables());
+        String statement = statements.maintenance(table.name(), parent(outside, table));
         note(statement);
         // VACUUM can also wait for an open transaction in ways that lock_timeout does not end.
-        outside().run("SET statement_timeout = '3s'");
+        outside.run("SET statement_timeout = '3s'");
         try {
-            outside().run(statement);
+            outside.run(statement);
         } catch (SQLException refused) {
             note("refused: " + refused.getSQLState());
         }
-        outside().run("RESET statement_timeout");
+        outside.run("RESET statement_timeout");
     }
 
     private String parent(DrawnSession session, Table table) throws SQLException {
@@ -155,7 +170,7 @@ final class DrawnWork {
         boolean commits = random.nextInt(4) > 0;
         String statement = (commits ? "COMMIT" : "ROLLBACK") + " PREPARED '" + one.xid() + "'";
         note(statement);
-        outside().run(statement);
+        outside(DATABASES.indexOf(one.database())).run(statement);
         if (commits) {
             ledger.commit(one.xid(), one.entries());
         }
@@ -179,7 +194,7 @@ final class DrawnWork {
         } else if (end < 48) {
             note(client + " rollback");
             session.undo();
-        } else if (end < 52 && prepared.size() < CLIENTS) {
+        } else if (end < 52 && prepared.size() < CLIENTS - 1) {
             prepared.add(session.prepare());
             note(client + " prepare " + prepared.get(prepared.size() - 1).xid());
         } else if (end < 68) {
@@ -195,8 +210,15 @@ final class DrawnWork {
         String schema = statements.oneOf(
                 session.texts("SELECT nspname FROM pg_namespace WHERE nspname ~ '^(public|s)' ORDER BY 1"));
         int drawn = random.nextInt(100);
-        if (drawn < 55) {
-            changeRows(client, session, name);
+        if (drawn < 3) {
+            note(client + " drop a column of " + name);
+            session.dropColumn(step, table);
+        } else if (drawn < 6) {
+            String ddl = statements.change(name, statements.oneOf(tables).name(), parent(session, table), schema);
+            note(client + " " + ddl + "; truncate");
+            session.define(step, ddl);
+            session.truncate(step, statements.oneOf(session.tables().stream().filter(one -> one.oid() == table.oid() || random.nextInt(8) == 0).toList()));
+        } else if (drawn < 55) { changeRows(client, session, name);
         } else if (drawn < 58 && tables.size() > FEWEST_TABLES) {
             note(client + " drop " + name);
             session.drop(step, table);
@@ -206,7 +228,7 @@ final class DrawnWork {
         } else if (drawn < 63) {
             note(client + " release");
             session.release();
-        } else if (drawn < 64 && !schema.equals("public")) {
+        } else if (drawn < 64 && !schema.equals("public") && hasNoOthersWithLosses(session)) {
             // Other clients see the new name only after the commit, and so does a search.
             note(client + " rename " + schema + ", commit");
             session.run(statements.schemaRename(schema));
@@ -218,6 +240,12 @@ final class DrawnWork {
             note(client + " " + ddl);
             session.define(step, ddl);
         }
+    }
+
+    /** The WAL does not say where in its transaction a drop was, so a search knows its schema by the names at the commit. */
+    private boolean hasNoOthersWithLosses(DrawnSession own) {
+        return sessions.stream().noneMatch(other -> !other.equals(own) && other.hasLosses())
+                && prepared.stream().noneMatch(one -> DrawnSession.hasLosses(one.entries()));
     }
 
     private void changeRows(int client, DrawnSession session, String table) throws SQLException {

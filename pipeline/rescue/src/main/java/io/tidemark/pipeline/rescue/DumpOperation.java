@@ -6,6 +6,7 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport;
 import io.tidemark.pipeline.rescue.dump.Export;
+import io.tidemark.pipeline.rescue.scratch.ExportFile;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.PlannedKeys;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
@@ -48,7 +49,7 @@ public record DumpOperation(
         // A small restore may fail and start again, which would write a second dump after half of the first.
         // So it is used only if nothing is written, or if schemas go into a file.
         boolean mayBeSmall = export.run() == DatabaseExport.Run.DRY
-                || (!export.schemas().isEmpty() && export.output() instanceof DatabaseExport.ToFile);
+                || (!export.schemas().isEmpty() && export.output() instanceof ExportFile);
         PartialCopy small =
                 new PartialCopy(mayBeSmall ? scope : CopyScope.WHOLE_DATABASE, audience, wayOut, site.cpu());
         return small.run(() -> run(small, request, export, pgDump));

@@ -68,7 +68,7 @@ public record ExtractOperation(
      */
     public Extracted run(
             RestoreRequest request, TableExport export, @Nullable TurningPoint point, @Nullable Path pgDump) {
-        export.file().requireWritable();
+        export.output().requireWritable();
         PartialCopy small = new PartialCopy(scope, audience, wayOut, site.cpu());
         return small.run(() -> run(small, request, export, point, pgDump));
     }
@@ -80,11 +80,10 @@ public record ExtractOperation(
             @Nullable TurningPoint point,
             @Nullable Path pgDump) {
         try (ScratchCopy copy = new ScratchCopy(site, sources, rules, audience)) {
-            RestorePlan whole = copy.planForExport(request, export.file()::requirePlaintextAllowed);
+            RestorePlan whole = copy.planForExport(request, export.output()::requirePlaintextAllowed);
             RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(export.tables()));
             Path server = copy.requirePossible(plan);
-            Path dump = export.format() == TableExport.Format.CSV
-                    ? null
+            Path dump = !export.needsPgDump() ? null
                     : copy.programs().dump(plan.draft().backup().cluster().postgres(), pgDump);
             ScratchCopy.Opened opened = copy.open(plan, server);
             ScratchCopy.Running running = opened.running();
@@ -92,8 +91,7 @@ public record ExtractOperation(
                     opened.server(),
                     request.goal().databases().isEmpty()
                             ? null
-                            : request.goal().databases().get(0),
-                    dump);
+                            : request.goal().databases().get(0), dump, point == null ? null : point.removed());
             return new Extracted(
                     exported,
                     running.plan().source().name(),

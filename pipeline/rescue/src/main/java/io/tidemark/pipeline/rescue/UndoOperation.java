@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.base.config.RehearsalRules;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
@@ -13,12 +14,14 @@ import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.Site;
+import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the script that reverses one transaction. It recovers two scratch copies, one after the other, so it needs the room of one. */
+/** Writes the script that reverses one transaction, or those of a period. It recovers two scratch copies, one after the other, so it needs the room of one. */
 public record UndoOperation(
         Site site,
         RestoreSources sources,
@@ -52,22 +55,41 @@ public record UndoOperation(
 
     /** @param request its target is just before the commit of the transaction */
     public Undone run(RestoreRequest request, long xid, Undo.Request asked) {
-        asked.file().requireWritable();
-        PartialCopy small = new PartialCopy(scope, audience, wayOut, site.cpu());
-        return small.run(() -> run(small, request, xid, asked));
+        return run(request, asked, (plan, trail) -> {
+            LoggedTransaction transaction = LoggedTransaction.find(plan, xid, plan.draft().replayEnd().plus(-1), trail);
+            requireStop(plan, xid, transaction.commit());
+            return transaction;
+        });
     }
 
-    private Undone run(PartialCopy small, RestoreRequest request, long xid, Undo.Request asked) {
+    /** @param request its target is just before the commit of the first transaction */
+    public Undone run(RestoreRequest request, UndonePeriod.Found period, Undo.Request asked) {
+        return run(request, asked, (plan, trail) -> {
+            requireStop(plan, period.undone().get(0).xid(), period.undone().get(0).lsn());
+            return LoggedTransaction.find(plan, period, trail);
+        });
+    }
+
+    private static void requireStop(RestorePlan plan, long xid, Lsn commit) {
+        if (!commit.equals(plan.draft().stop().reached())) {
+            throw new RefusedForSafety(
+                    "recovery would not stop at the commit of transaction " + xid + ", at " + commit,
+                    "name the transaction itself: --xid " + xid);
+        }
+    }
+
+    private Undone run(RestoreRequest request, Undo.Request asked, BiFunction<RestorePlan, RowTrail, LoggedTransaction> reading) {
+        asked.output().requireWritable();
+        PartialCopy small = new PartialCopy(scope, audience, wayOut, site.cpu());
+        return small.run(() -> run(small, request, asked, reading));
+    }
+
+    private Undone run(
+            PartialCopy small, RestoreRequest request, Undo.Request asked, BiFunction<RestorePlan, RowTrail, LoggedTransaction> reading) {
         try (ScratchCopy before = new ScratchCopy(site, sources, rules, audience);
                 RowTrail trail = new RowTrail(before.place().root())) {
-            RestorePlan whole = before.planForExport(request, asked.file()::requirePlaintextAllowed);
-            LoggedTransaction transaction =
-                    LoggedTransaction.find(whole, xid, whole.draft().replayEnd().plus(-1), trail);
-            if (!transaction.commit().equals(whole.draft().stop().reached())) {
-                throw new RefusedForSafety(
-                        "recovery would not stop at the commit of transaction " + xid + ", at " + transaction.commit(),
-                        "name the transaction itself: --xid " + xid);
-            }
+            RestorePlan whole = before.planForExport(request, asked.output()::requirePlaintextAllowed);
+ LoggedTransaction transaction = reading.apply(whole, trail);
             RestorePlan plan = small.narrowed(
                     whole,
                     search -> asked.tables().isEmpty()

@@ -30,6 +30,7 @@ import io.tidemark.pipeline.runtime.Site;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
 import io.tidemark.pipeline.search.before.Candidates;
 import io.tidemark.pipeline.search.before.TurningPoint;
+import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
@@ -205,6 +206,11 @@ public final class RestoreSources implements AutoCloseable {
     public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement, Candidates.Choice choice) {
         return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request))
                 .find(statement, choice);
+    }
+
+    /** Does the same for the transactions of a period. */
+    public UndonePeriod.Found period(RestoreRequest request, UndonePeriod period, UndoneStatement.Reach reach) {
+        return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request)).find(period, reach);
     }
 
     /**

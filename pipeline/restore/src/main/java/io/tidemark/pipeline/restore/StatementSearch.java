@@ -20,10 +20,13 @@ import io.tidemark.pipeline.search.before.Candidates;
 import io.tidemark.pipeline.search.before.StatementAbsent;
 import io.tidemark.pipeline.search.before.TurningPoint;
 import io.tidemark.pipeline.search.before.TurningPointSearch;
+import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
@@ -55,6 +58,19 @@ record StatementSearch(
             asked.set(true);
             return choice.of(candidates);
         };
+        return search(
+                statement.reach(),
+                asked::get,
+                (repository, along) -> TurningPointSearch.find(repository, systems, along, statement, once, site.cpu()));
+    }
+
+    /** Does the same for the transactions of a period. */
+    UndonePeriod.Found find(UndonePeriod period, UndoneStatement.Reach reach) {
+        return search(reach, () -> false, (repository, along) -> TurningPointSearch.find(repository, systems, along, period, site.cpu()));
+    }
+
+    /** @param wasAsked whether a person has seen the matches of one repository */
+    private <T> T search(UndoneStatement.Reach reach, BooleanSupplier wasAsked, BiFunction<Repository, TurningPointSearch.Along, T> search) {
         List<RepositorySettings> sorted = repositories.stream()
                 .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
                 .toList();
@@ -64,7 +80,7 @@ record StatementSearch(
         ServerAnswer answer = site.asOf().isPresent() ? ServerAnswer.NOT_ASKED : server.ask();
         ArchiveWait wait = new ArchiveWait(
                 server,
-                statement.reach() == UndoneStatement.Reach.SERVER ? answer : ServerAnswer.NOT_ASKED,
+                reach == UndoneStatement.Reach.SERVER ? answer : ServerAnswer.NOT_ASKED,
                 site.files());
         TurningPointSearch.Along along = new TurningPointSearch.Along(
                 goal.timeline(), goal.timeline() != null || goal.follow() == RecoveryGoal.Follow.LATEST, answer);
@@ -78,13 +94,13 @@ record StatementSearch(
             Mono<Repository> opening = openings.apply(settings);
             try (Repository repository = await(opening)) {
                 wait.require(repository, systems, goal.timeline());
-                return TurningPointSearch.find(repository, systems, along, statement, once, site.cpu());
+                return search.apply(repository, along);
             } catch (BranchUndecided undecided) {
                 throw undecided.refusal();
             } catch (StatementAbsent absent) {
                 notThere = notThere == null ? absent.refusal() : notThere;
             } catch (RuntimeException failure) {
-                if (asked.get()) {
+                if (wasAsked.getAsBoolean()) {
                     // A repository that lags may have only one of the candidates, and must not decide instead.
                     throw failure;
                 }

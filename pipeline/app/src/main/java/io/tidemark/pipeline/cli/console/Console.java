@@ -22,7 +22,11 @@ public final class Console {
     /** Carriage return, and the escape sequence that erases the rest of the line. */
     private static final String START_OF_LINE = "\r\033[K";
 
-    private final PrintStream plainOut;
+    // S_IFMT and S_IFIFO
+ private static final int FILE_TYPE = 0xF000;
+ private static final int FIFO = 0x1000;
+
+ private final PrintStream plainOut;
     private final PrintStream plainErr;
 
     private final Supplier<ClusterHints> hints;
@@ -37,7 +41,12 @@ public final class Console {
     public enum Sink {
         TERMINAL,
         COLOURED_TERMINAL,
-        OTHER
+        PIPE,
+        OTHER;
+
+        boolean isTerminal() {
+            return this == TERMINAL || this == COLOURED_TERMINAL;
+        }
     }
 
     /** Whether a person has to read a report. */
@@ -70,7 +79,7 @@ public final class Console {
 
     /** Wraps lines only on a terminal. Scripts and PostgreSQL's log get each message in one line, where grep finds it. */
     private static PrintStream forPeople(PrintStream stream, Sink sink) {
-        return sink == Sink.OTHER ? stream : WrappedLines.around(stream);
+        return sink.isTerminal() ? WrappedLines.around(stream) : stream;
     }
 
     /** Returns the streams of this process. */
@@ -88,8 +97,7 @@ public final class Console {
     }
 
     private static Sink sink(int descriptor, Map<String, String> environment) {
-        if (!isTerminal(descriptor)) {
-            return Sink.OTHER;
+        if (!isTerminal(descriptor)) { return isPipe(descriptor) ? Sink.PIPE : Sink.OTHER;
         }
         boolean colour = environment.getOrDefault("NO_COLOR", "").isEmpty()
                 && !"dumb".equals(environment.getOrDefault("TERM", "dumb"));
@@ -105,6 +113,15 @@ public final class Console {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
                     .toString();
             return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** A socket does not count: under systemd it leads into the journal. */
+    private static boolean isPipe(int descriptor) {
+        try {
+            return ((int) Files.getAttribute(Path.of("/proc/self/fd/" + descriptor), "unix:mode") & FILE_TYPE) == FIFO;
         } catch (IOException e) {
             return false;
         }
@@ -166,12 +183,13 @@ public final class Console {
 
     /** Returns whether a line on standard error can be written over. */
     public boolean errIsTerminal() {
-        return errSink != Sink.OTHER;
+        return errSink.isTerminal();
     }
 
     public boolean outIsTerminal() {
-        return outSink != Sink.OTHER;
-    }
+        return outSink.isTerminal(); }
+
+ public boolean outIsPipe() { return outSink == Sink.PIPE; }
 
     public boolean outIsColoured() {
         return outSink == Sink.COLOURED_TERMINAL;

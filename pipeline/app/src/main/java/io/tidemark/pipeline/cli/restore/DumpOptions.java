@@ -22,6 +22,8 @@ import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport;
 import io.tidemark.pipeline.rescue.dump.Export;
 import io.tidemark.pipeline.rescue.dump.SchemaExport;
+import io.tidemark.pipeline.rescue.scratch.ExportOutput;
+import io.tidemark.pipeline.rescue.scratch.ExportStream;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.runtime.report.Printable;
@@ -49,14 +51,14 @@ final class DumpOptions {
             names = "--load-as",
             paramLabel = "NAME",
             description =
-                    "For a whole database or one schema: the name that the printed commands give it. Default: its own.")
+                    "For a whole database, one schema or one table: the name under which it is loaded, beside the present one. Default: its own.")
     @Nullable
     String loadAs;
 
     @Option(
             names = DRY_RUN,
             description =
-                    "For a whole database or schemas: write no dump, and only print the commands. With --out -, they load it through a pipe.")
+                    "For a whole database or schemas: write no dump, and only print the commands. With --out -, they load it through a pipe. For the undo of a period: only list its transactions.")
     boolean dryRun;
 
     /**
@@ -68,16 +70,7 @@ final class DumpOptions {
     record Wanted(
             List<String> databases,
             List<WantedName> schemas,
-            DatabaseExport.Output output,
-            CopyScope scope,
-            @Nullable Path pgDump,
-            OwnCommand typed,
-            RefusalHints wayOut) {
-        @Nullable
-        Path file() {
-            return output instanceof DatabaseExport.ToFile to ? to.file().path() : null;
-        }
-    }
+            OutOptions where, CopyScope scope, @Nullable Path pgDump, OwnCommand typed, RefusalHints wayOut) {}
 
     /**
      * What {@code --json} prints.
@@ -102,11 +95,7 @@ final class DumpOptions {
             long restoredBytes,
             @Json.IfPresent TurningPointText.@Nullable Report before) {}
 
-    void requireUnused() {
-        if (loadAs != null || dryRun) {
-            throw new UsageError("--load-as and --dry-run are only for a whole database or a schema");
-        }
-    }
+    
 
     List<WantedName> namedSchemas() {
         return schemas.stream()
@@ -143,11 +132,12 @@ final class DumpOptions {
         }
         List<WantedName> chosen = chosenSchemas(wanted, asked.target, given.console());
         DatabaseExport.Run run = dryRun ? DatabaseExport.Run.DRY : DatabaseExport.Run.REAL;
-        Export export = chosen.isEmpty()
-                ? new DatabaseExport(wanted.output(), loadAs, run)
-                : new SchemaExport(chosen, wanted.output(), loadAs, run);
-        wanted.output().requireWritable();
-        CommandContext context = wanted.file() == null && !dryRun ? besideTheDump(given, asked) : given;
+        ExportOutput output = output(given, wanted);
+        Export export = chosen.isEmpty() ? new DatabaseExport(output, loadAs, run) : new SchemaExport(chosen, output, loadAs, run);
+        output.requireWritable();
+        CommandContext context = dryRun
+                ? given
+                : wanted.where().besideTheRows(given, asked, "lead it into a pipe, or add --dry-run, which prints the commands for that");
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreSources sources = asked.sources(context)) {
             ScratchOptions.Aim aim = asked.aim(
@@ -164,8 +154,7 @@ final class DumpOptions {
                             export,
                             wanted.pgDump());
             DatabaseExport.Dumped dumped = done.dumped();
-            Result result = new Result(
-                    wanted.file(),
+            Result result = new Result(output.path(),
                     "custom",
                     dumped.database(),
                     dumped.content(),
@@ -174,7 +163,7 @@ final class DumpOptions {
                     dumped.load().encoding(),
                     dumped.roles(),
                     dumped.notes(),
-                    commands(context, wanted, done),
+                    commands(context, wanted, output.path(), done),
                     done.repository(),
                     done.backup(),
                     done.end(),
@@ -200,24 +189,21 @@ final class DumpOptions {
                 : content.schemas().get(0);
     }
 
-    private static CommandContext besideTheDump(CommandContext context, ScratchOptions asked) {
-        if (asked.json) {
-            throw new UsageError(
-                    "--json and --out - both need standard output", "name a file, or get the JSON with --dry-run");
+    /** A dry run prints a pipe, which needs no option for plain text. */
+    private ExportOutput output(CommandContext context, Wanted wanted) {
+        if (dryRun && wanted.where().isStream()) {
+            return new ExportStream(
+                    context.console().out().verbatim(), new ExportOutput.Plaintext(/* isAllowed= */ true, null), context.site().random());
         }
-        if (context.console().outIsTerminal()) {
-            throw new UsageError(
-                    "--out - would write the dump to a terminal",
-                    "lead it into a pipe, or add --dry-run, which prints the commands for that");
-        }
-        return context.with(context.console().besideData());
+        return wanted.where()
+                .output(context, "this prints the commands for a pipe: "
+                        + wanted.typed().offer(List.of(new OwnCommand.Option("--out", "-"), new OwnCommand.Option(DRY_RUN, null))));
     }
 
-    private String commands(CommandContext context, Wanted wanted, DumpOperation.Done done) {
+    private String commands(CommandContext context, Wanted wanted, @Nullable Path file, DumpOperation.Done done) {
         LoadCommands commands =
                 new LoadCommands(done.dumped().load(), PsqlCommand.words(context.cluster()), done.pgDump());
-        if (!dryRun || wanted.file() != null) {
-            return commands.text(wanted.file(), null);
+        if (!dryRun || file != null) { return commands.text(file, null);
         }
         if (!wanted.typed().canBeShown()) {
             throw new UsageError(

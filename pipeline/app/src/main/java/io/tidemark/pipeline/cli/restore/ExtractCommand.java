@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli.restore;
 
-import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RehearsalRules;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.hint.OwnCommand;
@@ -10,18 +9,15 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Console;
 import io.tidemark.pipeline.cli.console.Console.Weight;
-import io.tidemark.pipeline.cli.console.Output;
-import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.rescue.CopyScope;
 import io.tidemark.pipeline.rescue.ExtractOperation;
 import io.tidemark.pipeline.rescue.RefusalHints;
-import io.tidemark.pipeline.rescue.dump.DatabaseExport;
-import io.tidemark.pipeline.rescue.scratch.ExportFile;
+import io.tidemark.pipeline.rescue.scratch.ExportOutput;
+import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
 import io.tidemark.pipeline.rescue.scratch.TableExport;
 import io.tidemark.pipeline.restore.RestoreSources;
-import io.tidemark.pipeline.restore.plan.LostState;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -29,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,10 +39,12 @@ import picocli.CommandLine.Spec;
         name = "extract",
         header = "Gets a table, schema or database back; undoes a transaction.",
         description =
-                "Gets a table back: restores its files in a scratch directory, and writes the table into a file. Without --table, it writes a schema or a whole database for pg_restore. With --undo, it writes a script that reverses one transaction instead.",
+                "Gets a table back: restores its files in a scratch directory, and writes the table into a file. Without --table, it writes a schema or a whole database for pg_restore. With --undo, it writes a script that reverses one transaction, or those of a period.",
         footer = {
             "tidemark extract --undo --before 'delete from shop.orders' --out undo.sql",
             "tidemark extract --table shop.orders --before 'drop table shop.orders' --out orders.sql",
+            "tidemark extract --undo --table orders --from 02:00 --to 02:10 --out undo.sql",
+            "tidemark extract --table orders --time 02:00 --load-as orders_before --out before.sql",
             "tidemark extract --before 'drop schema acme' --out acme.dump",
             "tidemark extract --before 'drop database shop' --out shop.dump",
             "tidemark extract --table orders --before 'delete from orders' --data-only --out orders.sql",
@@ -59,12 +58,8 @@ public final class ExtractCommand implements Verb {
                     "The table, as in SQL: shop.orders, or with its database crm.shop.orders; may be repeated. Partitions come with it. With --undo: only these tables.")
     List<String> tables = List.of();
 
-    @Option(
-            names = "--out",
-            paramLabel = "FILE",
-            required = true,
-            description = "The new file. It gets mode 0600. For a schema or a whole database, - is standard output.")
-    String out = "";
+    @Mixin
+ OutOptions where = new OutOptions();
 
     @Option(
             names = "--database",
@@ -80,7 +75,7 @@ public final class ExtractCommand implements Verb {
     @Mixin
     DumpOptions dumping = new DumpOptions();
 
-    @Option(names = "--data-only", description = "Only the rows, for a table that still exists.")
+    @Option(names = "--data-only", description = "Only the rows, for a table that still exists. The script adds those that are missing.")
     boolean dataOnly;
 
     @Option(
@@ -91,10 +86,7 @@ public final class ExtractCommand implements Verb {
     @Nullable
     String format;
 
-    @Option(
-            names = "--allow-plaintext-file",
-            description = "Write the rows even though pg_tde encrypts the cluster. The file is not encrypted.")
-    boolean allowPlaintext;
+    
 
     @Option(names = "--pg-dump", paramLabel = "FILE", description = "The program pg_dump, if it is not found.")
     @Nullable
@@ -143,40 +135,37 @@ public final class ExtractCommand implements Verb {
                     "run the command for each");
         }
         if (isForDump()) {
-            DatabaseExport.Output output = out.equals("-")
-                    ? new DatabaseExport.ToStream(context.console().out().verbatim(), plaintext())
-                    : new DatabaseExport.ToFile(file(context));
-            dumping.run(
-                    context,
-                    asked,
-                    new DumpOptions.Wanted(named, schemas, output, scope(), pgDump(context), typed(), wayOut()));
+            undoing.requireUnused(Set.of());
+            dumping.run(context, asked, new DumpOptions.Wanted(named, schemas, where, scope(), pgDump(context), typed(), wayOut()));
             return ExitCode.DONE;
         }
-        dumping.requireUnused();
-        if (out.equals("-")) {
-            throw new UsageError("--out must be a file: its rows are counted before anybody may load them");
-        }
-        ExportFile file = file(context);
-        if (undoing.isAsked()) {
-            if (format() != TableExport.Format.SQL || pgDump != null) {
-                throw new UsageError(
-                        "--undo writes a script of its own, so --data-only, CSV and --pg-dump have no meaning with it");
+        try {
+            if (undoing.undo) {
+                undo(context, named, names);
+            } else {
+                extractTables(context, named, names);
             }
-            undoing.run(context, asked, named, names, file, scope(), wayOut());
             return ExitCode.DONE;
+        } catch (RuntimeException failure) {
+            // A shell gives a pipe the exit code of psql.
+            if (where.isStream() && context.console().outIsPipe() && !"csv".equals(format) && !dumping.dryRun) {
+                context.console().out().verbatim().print(ScriptFrame.FAILURE);
+            }
+            throw failure;
         }
-        if (names.isEmpty()) {
+    }
+
+    private void undo(CommandContext context, List<String> named, List<WantedName> names) {
+        if (format() != TableExport.Format.SQL || pgDump != null || dumping.loadAs != null) {
             throw new UsageError(
-                    "Missing required option: '--table=NAME'",
-                    "name the table, or add --undo to reverse a whole transaction. A whole database needs --format custom");
+                    "--undo writes a script of its own, so --data-only, CSV, --load-as and --pg-dump have no meaning with it");
         }
-        extractTables(context, named, new TableExport(names, format(), file));
-        return ExitCode.DONE;
+        undoing.run(context, asked, new UndoOptions.Wanted(named, names, where, scope(), typed(), wayOut(), dumping.dryRun));
     }
 
     /** A file *.sql or *.csv shows that the user has forgotten --table, or expects a schema in a format that it cannot have. */
     private boolean isForDump() {
-        boolean isPossible = !undoing.isAsked() && tables.isEmpty() && !dataOnly;
+        boolean isPossible = !undoing.undo && tables.isEmpty() && !dataOnly;
         if (!isPossible && !dumping.schemas.isEmpty()) {
             throw new UsageError(
                     "--schema writes whole schemas, so --table, --data-only and --undo have no meaning with it",
@@ -189,7 +178,7 @@ public final class ExtractCommand implements Verb {
             }
             return true;
         }
-        boolean isCustom = format == null && !out.matches("(?is).*\\.(sql|csv)");
+        boolean isCustom = format == null && !where.out.matches("(?is).*\\.(sql|csv)");
         if (isPossible
                 && !isCustom
                 && (!dumping.schemas.isEmpty()
@@ -197,17 +186,9 @@ public final class ExtractCommand implements Verb {
             throw new UsageError(
                     "a schema is written in pg_dump's custom format, and not as a script or CSV",
                     (format == null ? "" : "leave --format out, and ") + "give --out "
-                            + ShellWord.of(WholeDatabaseHint.dumpBeside(out)) + "; or name single tables with --table");
+                            + ShellWord.of(WholeDatabaseHint.dumpBeside(where.out)) + "; or name single tables with --table");
         }
         return isPossible && isCustom;
-    }
-
-    private ExportFile.Plaintext plaintext() {
-        return allowPlaintext ? ExportFile.Plaintext.ALLOWED : ExportFile.Plaintext.REFUSED;
-    }
-
-    private ExportFile file(CommandContext context) {
-        return new ExportFile(OptionText.path("--out", context.workingDirectory(), out), plaintext());
     }
 
     private CopyScope scope() {
@@ -219,7 +200,7 @@ public final class ExtractCommand implements Verb {
     }
 
     private RefusalHints wayOut() {
-        return new WholeDatabaseHint(typed(), out, undoing.undo ? asked.target : null);
+        return new WholeDatabaseHint(typed(), where.out, undoing.undo ? asked.target : null, undoing.period.from);
     }
 
     private OwnCommand typed() {
@@ -228,21 +209,49 @@ public final class ExtractCommand implements Verb {
                 : new OwnCommand(spec.root().commandLine().getParseResult().originalArgs());
     }
 
-    private void extractTables(CommandContext context, List<String> named, TableExport export) {
-        export.file().requireWritable();
+    /** @param in the database; null if it is not known */
+    private @Nullable String pipe(CommandContext context, @Nullable String in) {
+        return format() == TableExport.Format.CSV ? null : OutOptions.pipe(context, typed(), in, TableReport::psql);
+    }
+
+    private TableExport export(List<WantedName> names, ExportOutput output) {
+        // The name has the same form as that of a schema with its database.
+        WantedName copy = dumping.loadAs == null ? null : OptionText.parsed("--load-as", dumping.loadAs, text -> WantedName.ofSchema(text, null));
+        return new TableExport(
+                names,
+                format(),
+                output,
+                undoing.conflicts(),
+                copy == null ? null : new TableExport.CopyName(copy.database(), String.valueOf(copy.schema())));
+    }
+
+    private void extractTables(CommandContext given, List<String> named, List<WantedName> names) {
+        undoing.requireUnused(dataOnly ? Set.of(UndoOptions.SKIP_CONFLICTS) : Set.of());
+        if (dumping.dryRun) {
+            throw new UsageError("--dry-run is only for a whole database, a schema, or the undo of a period");
+        }
+        if (names.isEmpty()) {
+            throw new UsageError(
+                    "Missing required option: '--table=NAME'",
+                    "name the table, or add --undo to reverse a whole transaction. A whole database needs --format custom");
+        }
+        export(names, where.output(given, null)).output().requireWritable();
+        CommandContext context = where.besideTheRows(given, asked, "lead them into psql: add | psql -d DATABASE -1 -v ON_ERROR_STOP=1");
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreSources sources = asked.sources(context)) {
             ScratchOptions.Aim aim = asked.aim(context, sources, named);
+            RestoreRequest request = inDatabase(aim, context.console());
+            ExportOutput output = where.output(given, pipe(context, request.goal().databases().stream().findFirst().orElse(null)));
             ExtractOperation.Extracted done = new ExtractOperation(
                             context.site(), sources, rules, asked.audience(context), scope(), wayOut())
-                    .run(inDatabase(aim, context.console()), export, aim.point(), pgDump(context));
+                    .run(request, export(names, output), aim.point(), pgDump(context));
             if (asked.json) {
                 context.console()
                         .out()
                         .json(new Result(
                                 done, aim.point() == null ? null : new TurningPointText(aim.point()).report()));
             } else {
-                print(done.exported(), context.cluster(), context.console().report(Weight.GOOD));
+                new TableReport(done.exported(), context.cluster()).print(context.console().report(Weight.GOOD));
                 if (!done.otherTables().isEmpty()) {
                     context.console()
                             .report(Weight.NEEDS_A_PERSON)
@@ -257,7 +266,7 @@ public final class ExtractCommand implements Verb {
     }
 
     private TableExport.Format format() {
-        String word = format != null ? format : out.toLowerCase(Locale.ROOT).endsWith(".csv") ? "csv" : "sql";
+        String word = format != null ? format : where.out.toLowerCase(Locale.ROOT).endsWith(".csv") ? "csv" : "sql";
         return switch (word) {
             case "csv" -> TableExport.Format.CSV;
             case "sql" -> dataOnly ? TableExport.Format.DATA_ONLY : TableExport.Format.SQL;
@@ -274,45 +283,5 @@ public final class ExtractCommand implements Verb {
         return request;
     }
 
-    /** @param forced the tables with FORCE ROW LEVEL SECURITY */
-    static String whoCanLoad(List<String> forced) {
-        return forced.isEmpty()
-                ? "a superuser; or the owner of these tables"
-                : "a superuser; or a role with the owner's rights and with BYPASSRLS, because of FORCE ROW LEVEL SECURITY on "
-                        + LostState.named(forced);
-    }
-
-    private static void print(TableExport.Exported done, ClusterSettings cluster, Output report) {
-        String file = ShellWord.of(done.file());
-        String table = done.tables().get(0);
-        report.println(Printable.of("extracted   " + done.rows() + (done.rows() == 1 ? " row of " : " rows of ") + table
-                + (done.tables().size() > 1 ? " and " + (done.tables().size() - 1) + " more" : "") + " in database "
-                + done.database() + ", " + Amounts.size(done.bytes()) + " in " + file));
-        done.besides().notes().forEach(note -> report.println(Printable.of("note        " + note)));
-        if (done.format() == TableExport.Format.CSV) {
-            report.println(
-                    "note        a CSV file moves no sequence; if one was reset since the target, use --format sql --data-only");
-        }
-        if (!done.besides().forcedRowSecurity().isEmpty()) {
-            report.println(
-                    Printable.of("privilege   " + whoCanLoad(done.besides().forcedRowSecurity())));
-        }
-        String psql = "psql " + PsqlCommand.connection(cluster, done.database());
-        report.println(Printable.of("next        "
-                + switch (done.format()) {
-                    case SQL -> "where the table does not exist: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
-                    case DATA_ONLY -> "to add the rows to the table: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
-                    case CSV ->
-                        !done.besides().firingTriggers().isEmpty()
-                                        || done.besides().mergesChildren()
-                                ? "to add the rows to the table, run this command again with --format sql --data-only and another --out;"
-                                        + " that script fires no trigger, and puts each row into its own table. This file has the encoding "
-                                        + done.encoding()
-                                : "to add the rows to the table: " + psql + " -c "
-                                        + ShellWord.of(TableExport.FOR_LOADING + " COPY " + table
-                                                + " FROM STDIN (FORMAT csv, HEADER, ENCODING "
-                                                + done.encoding().toLowerCase(Locale.ROOT) + ")")
-                                        + " <" + file;
-                }));
-    }
+    
 }

@@ -49,7 +49,8 @@ final class LoadCommands {
         String pgRestore =
                 (writer == null ? "" : words(writer) + " | ") + program("pg_restore") + " " + database(load.settings())
                         + (load.fitsOneTransaction() ? " --single-transaction" : " --exit-on-error")
-                        + (file == null ? "" : " " + word(file.toString()));
+                        + (load.role() == null ? "" : " --role=" + load.role())
+ + (file == null ? "" : " " + word(file.toString()));
         List<String> commands = new ArrayList<>();
         if (!load.createdb().isEmpty()) {
             commands.add(createdb);
@@ -57,11 +58,18 @@ final class LoadCommands {
         if (!load.before().isEmpty()) {
             commands.add(psql(load.before()));
         }
-        commands.add(pgRestore);
+        commands.add(load.role() == null ? pgRestore : asRole(load.role(), pgRestore));
         if (!load.after().isEmpty()) {
             commands.add(psql(load.after()));
         }
         return String.join(" &&\n" + INDENT, commands);
+    }
+
+    /** The role cannot log in, and goes again whether pg_restore succeeds or not. */
+    private String asRole(String role, String pgRestore) {
+        return psql(List.of("CREATE ROLE " + role + " SUPERUSER")) + " &&\n" + INDENT + "{ " + pgRestore + "; loaded=$?\n" + INDENT
+                + psql(List.of("REASSIGN OWNED BY " + role + " TO CURRENT_USER", "DROP OWNED BY " + role, "DROP ROLE " + role))
+                + " && [ $loaded = 0 ]; }";
     }
 
     /** The settings are part of the connection, because its own options would win over PGOPTIONS. */

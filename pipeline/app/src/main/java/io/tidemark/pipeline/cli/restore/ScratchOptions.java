@@ -104,6 +104,15 @@ final class ScratchOptions {
                 List.of());
     }
 
+    /** Returns the request for the target as it is typed. */
+    RestoreRequest request(CommandContext context, List<String> databases) {
+        return target.request(context.workingDirectory(), times(context)).with(databases, keys.choice());
+    }
+
+    static TimeReader times(CommandContext context) {
+        return new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
+    }
+
     /** Reads the target, and searches the WAL for the statement of {@code --before}. */
     Aim aim(CommandContext context, RestoreSources sources, List<String> databases) {
         return aim(context, sources, databases, UnaryOperator.identity());
@@ -115,10 +124,9 @@ final class ScratchOptions {
             RestoreSources sources,
             List<String> databases,
             UnaryOperator<UndoneStatement> purpose) {
-        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
-        RestoreRequest request =
-                target.request(context.workingDirectory(), times).with(databases, keys.choice());
-        UndoneStatement statement = target.before(times);
+        
+        RestoreRequest request = request(context, databases);
+        UndoneStatement statement = target.before(times(context));
         TargetOptions.remarkOn(statement, context.console());
         ServerProcess.requireUnprivileged();
         if (statement == null) {

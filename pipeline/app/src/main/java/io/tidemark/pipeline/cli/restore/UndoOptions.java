@@ -6,15 +6,16 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RehearsalRules;
 import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.base.hint.OwnCommand;
 import io.tidemark.pipeline.base.host.ShellWord;
 import io.tidemark.pipeline.cli.command.CommandContext;
 import io.tidemark.pipeline.cli.console.Console.Weight;
-import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.repository.json.Json;
 import io.tidemark.pipeline.rescue.CopyScope;
 import io.tidemark.pipeline.rescue.RefusalHints;
 import io.tidemark.pipeline.rescue.UndoOperation;
-import io.tidemark.pipeline.rescue.scratch.ExportFile;
+import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
 import io.tidemark.pipeline.rescue.undo.Undo;
 import io.tidemark.pipeline.restore.RestoreSources;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -22,92 +23,162 @@ import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.runtime.report.Printable;
 import io.tidemark.pipeline.search.before.TurningPoint;
+import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
 import io.tidemark.pipeline.search.names.WantedName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code extract --undo}, and what it prints. */
 final class UndoOptions {
+ static final String SKIP_CONFLICTS = "--skip-conflicts";
     @Option(
             names = "--undo",
             description =
-                    "Write a script for psql that reverses the transaction of --before or --xid, and keeps all later work.")
+                    "Write a script for psql that reverses the transaction of --before or --xid, or those of a period, and keeps all later work.")
     boolean undo;
 
     @Option(
-            names = "--skip-conflicts",
-            description =
-                    "With --undo: the script leaves out rows that later work has touched. Otherwise it changes nothing then.")
+            names = SKIP_CONFLICTS,
+ description = "With --undo or --data-only: the script leaves out rows that later work has touched. Otherwise it changes nothing then.")
     boolean skipConflicts;
 
-    /** What {@code --json} prints. */
-    record Result(
-            @Json.Inline UndoOperation.Undone undone,
-            @Json.IfPresent TurningPointText.@Nullable Report before) {}
+    @Option(
+            names = "--column",
+            paramLabel = "NAME",
+            description = "With --undo: set back only this column, in the updated rows; may be repeated. Inserts and deletes stay.")
+    List<String> columns = List.of();
 
-    boolean isAsked() {
-        if (skipConflicts && !undo) {
-            throw new UsageError("--skip-conflicts has no meaning without --undo");
-        }
-        return undo;
-    }
+    @Mixin
+    PeriodOptions period = new PeriodOptions();
 
-    void run(
-            CommandContext context,
-            ScratchOptions asked,
+    /**
+     * The values of the other options of {@code extract}.
+     *
+     * @param databases the one that the options name; empty if they name none
+     */
+    record Wanted(
             List<String> databases,
             List<WantedName> tables,
-            ExportFile file,
+            OutOptions where,
             CopyScope scope,
-            RefusalHints wayOut) {
-        requireTransaction(asked.target);
-        file.requireWritable();
+            OwnCommand typed,
+            RefusalHints wayOut,
+            boolean isDryRun) {}
+
+    /** What {@code --json} prints. A dry run has only the transactions. */
+    record Result(
+            @Json.Inline UndoOperation.@Nullable Undone undone,
+            @Json.IfPresent TurningPointText.@Nullable Report before,
+            @Json.IfPresent @Nullable List<PeriodOptions.Listed> transactions) {}
+
+    /** @param allowed the options that have a meaning without {@code --undo} too */
+    void requireUnused(Set<String> allowed) {
+        if (skipConflicts && !allowed.contains(SKIP_CONFLICTS)) {
+            throw new UsageError("--skip-conflicts has no meaning without --undo or --data-only");
+        }
+        if (!columns.isEmpty() || period.isAsked()) {
+            throw new UsageError("--column, --from, --to and --leave-out have no meaning without --undo", "--time extracts what was there at a time");
+        }
+    }
+
+    ScriptFrame.Conflicts conflicts() {
+        return skipConflicts ? ScriptFrame.Conflicts.SKIP : ScriptFrame.Conflicts.REFUSE;
+    }
+
+    void run(CommandContext given, ScratchOptions asked, Wanted wanted) {
+        if (!period.isAsked()) {
+            requireTransaction(asked.target, wanted);
+        }
+        request(given, wanted, null).output().requireWritable();
+        CommandContext context =
+                wanted.isDryRun() ? given : wanted.where().besideTheRows(given, asked, "lead them into psql: add | psql -X -d DATABASE");
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreSources sources = asked.sources(context)) {
-            ScratchOptions.Aim aim = asked.aim(
-                    context, sources, databases, statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
-            RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
-            TurningPoint point = aim.point();
-            UndoOperation.Undone done = new UndoOperation(
-                            context.site(), sources, rules, asked.audience(context), scope, wayOut)
-                    .run(
-                            request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
-                            request.goal().target() instanceof RecoveryTarget.Transaction named
-                                    ? named.xid()
-                                    : requireNonNull(point).removed().xid(),
-                            new Undo.Request(
-                                    tables, skipConflicts ? Undo.Conflicts.SKIP : Undo.Conflicts.REFUSE, file));
+            UndoOperation operation = new UndoOperation(context.site(), sources, rules, asked.audience(context), wanted.scope(), wanted.wayOut());
+            Result result = period.isAsked()
+                    ? ofPeriod(given, context, asked, wanted, operation)
+                    : ofTransaction(given, context, asked, wanted, operation);
+            UndoOperation.Undone done = result.undone();
             if (asked.json) {
-                context.console()
-                        .out()
-                        .json(new Result(done, point == null ? null : new TurningPointText(point).report()));
-            } else {
-                lines(done.written(), context.cluster())
+                context.console().out().json(result);
+            } else if (done != null) {
+                lines(done.written(), result.transactions(), context.cluster())
                         .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
             }
         }
     }
 
-    private static void requireTransaction(TargetOptions target) {
+    /** @param restore null if it is not known yet */
+    private Undo.Request request(CommandContext given, Wanted wanted, @Nullable RestoreRequest restore) {
+        String database = restore == null ? null : restore.goal().databases().stream().findFirst().orElse(null);
+        return new Undo.Request(
+                wanted.tables(),
+                columns.stream()
+                        .map(column -> String.valueOf(OptionText.parsed("--column", column, WantedName::ofDatabase).database()))
+                        .toList(),
+                conflicts(),
+                wanted.where().output(given, OutOptions.pipe(given, wanted.typed(), database, "psql -X "::concat)));
+    }
+
+    private Result ofTransaction(CommandContext given, CommandContext context, ScratchOptions asked, Wanted wanted, UndoOperation operation) {
+        ScratchOptions.Aim aim = asked.aim(
+                context, operation.sources(), wanted.databases(), statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
+        RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
+        TurningPoint point = aim.point();
+        return new Result(
+                operation.run(
+                        request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
+                        request.goal().target() instanceof RecoveryTarget.Transaction named
+                                ? named.xid()
+                                : requireNonNull(point).removed().xid(),
+                        request(given, wanted, request)),
+                point == null ? null : new TurningPointText(point).report(),
+                null);
+    }
+
+    private Result ofPeriod(CommandContext given, CommandContext context, ScratchOptions asked, Wanted wanted, UndoOperation operation) {
+        RestoreRequest any = asked.request(context, wanted.databases());
+        UndonePeriod.Found found = period.find(context, asked, wanted, operation.sources(), any);
+        List<PeriodOptions.Listed> listed = period.listed(found);
+        if (!asked.json) {
+            PeriodOptions.print(listed, wanted.isDryRun() ? context.console().text() : context.console().report(Weight.GOOD));
+        }
+        if (wanted.isDryRun()) {
+            return new Result(null, null, listed);
+        }
+        RestoreRequest request =
+                ExtractCommand.inDatabase(new ScratchOptions.Aim(RestoreSources.before(found.before(), any), found.before()), context.console());
+        return new Result(operation.run(request, found, request(given, wanted, request)), null, listed);
+    }
+
+    private static void requireTransaction(TargetOptions target, Wanted wanted) {
+        if (wanted.isDryRun()) {
+            throw new UsageError("--dry-run is only for a whole database, a schema, or the undo of a period");
+        }
         if (target.before == null && target.xid == null) {
             throw new UsageError(
-                    "--undo needs one transaction",
-                    "add --before 'delete from TABLE', --before 'update TABLE', or --xid N");
+                    "--undo needs one transaction, or a period",
+                    "add --before 'delete from TABLE', --before 'update TABLE', or --xid N; or --table NAME --from TIME --to TIME");
         }
         if (target.before != null) {
             UndoOperation.requireRows(UndoneStatement.parse(target.before));
         }
     }
 
-    private List<String> lines(Undo.Written done, ClusterSettings cluster) {
-        String file = ShellWord.of(done.file());
+    private List<String> lines(Undo.Written done, @Nullable List<PeriodOptions.Listed> transactions, ClusterSettings cluster) {
         List<String> lines = new ArrayList<>();
-        lines.add("undo        transaction " + done.xid() + " in database " + done.database() + ", "
-                + Amounts.size(done.bytes()) + " in " + file);
+        lines.add("undo        "
+                + (transactions == null
+                        ? "transaction " + done.xid()
+                        : Plural.of(transactions.stream().filter(PeriodOptions.Listed::undone).count(), "transaction"))
+                + " in database " + done.database() + ", " + OutOptions.place(done.file(), done.bytes()));
         for (Undo.Table table : done.tables()) {
             lines.add("            " + table.table() + ": " + table.deleted() + " deleted rows to insert, "
                     + table.updated() + " updated rows to set back"
@@ -118,7 +189,7 @@ final class UndoOptions {
             lines.add("            " + Plural.of(done.largeObjects().saved(), "large object") + " to bring back");
         }
         notes(done).forEach(note -> lines.add("note        " + note));
-        lines.add("privilege   " + ExtractCommand.whoCanLoad(done.forcedRowSecurity())
+        lines.add("privilege   " + TableReport.whoCanLoad(done.forcedRowSecurity())
                 + ", after GRANT SET ON PARAMETER session_replication_role"
                 + (done.isEncrypted() ? ", temp_file_limit" : "")
                 + ". The script keeps triggers from firing, and checks foreign keys itself");
@@ -131,7 +202,8 @@ final class UndoOptions {
             lines.add(
                     "            psql -v merge_columns=on sets back the rows in which later work has changed only other columns");
         }
-        lines.add("next        psql -X " + PsqlCommand.connection(cluster, done.database()) + " -f " + file);
+        Optional.ofNullable(done.file())
+                .ifPresent(file -> lines.add("next        psql -X " + PsqlCommand.connection(cluster, done.database()) + " -f " + ShellWord.of(file)));
         return lines;
     }
 

@@ -11,13 +11,14 @@ import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.rescue.scratch.ClosedDatabases;
 import io.tidemark.pipeline.rescue.scratch.EnforcedEncryption;
 import io.tidemark.pipeline.rescue.scratch.ExportFile;
+import io.tidemark.pipeline.rescue.scratch.ExportOutput;
+import io.tidemark.pipeline.rescue.scratch.ExportStream;
 import io.tidemark.pipeline.rescue.scratch.PgDump;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.opening.Disconnection;
 import io.tidemark.pipeline.restore.tde.DatabaseKeys;
 import io.tidemark.pipeline.search.names.WantedName;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param newName the name under which it is loaded; null for its own
  */
-public record DatabaseExport(Output output, @Nullable String newName, Run run) implements Export {
+public record DatabaseExport(ExportOutput output, @Nullable String newName, Run run) implements Export {
     private static final String OF_USERS = "oid >= 16384";
     private static final String OBJECTS =
             "SELECT (SELECT count(*) FROM pg_class WHERE oid >= 16384) + (SELECT count(*) FROM pg_largeobject_metadata)";
@@ -49,45 +50,8 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
         DRY
     }
 
-    /** Where the dump goes. */
-    public sealed interface Output {
-        /** Fails if the output cannot be written. */
-        void requireWritable();
-
-        /** Fails unless the user allows rows of an encrypted cluster there. */
-        void requirePlaintextAllowed();
-    }
-
-    /** The file gets its name only when the dump is complete. */
-    public record ToFile(ExportFile file) implements Output {
-        @Override
-        public void requireWritable() {
-            file.requireWritable();
-        }
-
-        @Override
-        public void requirePlaintextAllowed() {
-            file.requirePlaintextAllowed();
-        }
-    }
-
-    /** Standard output gets the end of the dump only if pg_dump has succeeded, so that pg_restore fails too otherwise. */
-    public record ToStream(PrintStream stream, ExportFile.Plaintext plaintext) implements Output {
-        @Override
-        public void requireWritable() {}
-
-        @Override
-        public void requirePlaintextAllowed() {
-            if (plaintext == ExportFile.Plaintext.REFUSED) {
-                throw new RefusedForSafety(
-                        "pg_tde encrypts this cluster, and standard output would get its rows unencrypted",
-                        "add --allow-plaintext-file, and lead the output into pg_restore or to a place that is safe for them");
-            }
-        }
-    }
-
     /**
-     * How a superuser loads the dump. The texts have the bytes of the catalogs, as {@link ServerEncoding#SQL_ASCII} decodes them.
+ * How a superuser loads the dump. The texts have the bytes of the catalogs, as {@link ServerEncoding#SQL_ASCII} decodes them.
      *
      * @param name of the database into which the dump is loaded
      * @param createdb the options of that program; empty if the database must exist
@@ -95,6 +59,7 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
      * @param settings for the session of pg_restore, as {@code name=value}
      * @param after statements for the time after it
      * @param superusers those that could log in at the target
+     * @param role a role that the commands make for pg_restore alone; null if they need none
      */
     public record Load(
             String name,
@@ -104,7 +69,7 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
             List<String> settings,
             boolean fitsOneTransaction,
             List<String> after,
-            List<String> superusers) {}
+            List<String> superusers, @Nullable String role) {}
 
     /**
      * @param bytes 0 after a dry run
@@ -199,7 +164,7 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
                 encrypted.settings(),
                 definition.fitsOneTransaction(OBJECTS),
                 after,
-                definition.superusers());
+                definition.superusers(), null);
         List<String> roles =
                 definition.roles().stream().map(ServerEncoding::shown).toList();
         if (run == Run.DRY) {
@@ -254,18 +219,18 @@ public record DatabaseExport(Output output, @Nullable String newName, Run run) i
      *
      * @param selection options of pg_dump; empty for the whole database
      */
-    static long write(PgDump dump, List<String> selection, PgDump.Witness witness, Output output) {
-        if (output instanceof ToFile to) {
+    static long write(PgDump dump, List<String> selection, PgDump.Witness witness, ExportOutput output) {
+        if (output instanceof ExportFile to) {
             try {
-                Path partial = to.file().begin(dump.server().place());
+                Path partial = to.begin(dump.server().place());
                 dump.archive(selection, witness, partial);
-                return to.file().publish(partial);
+                return to.publish(partial);
             } catch (IOException e) {
-                throw to.file().notWritten(e);
+                throw to.notWritten(e);
             }
         }
         try {
-            return dump.archive(selection, witness, ((ToStream) output).stream());
+            return dump.archive(selection, witness, ((ExportStream) output).stream());
         } catch (IOException e) {
             throw new StoreFailed("cannot write the dump to standard output: " + SystemWords.of(e), e);
         }

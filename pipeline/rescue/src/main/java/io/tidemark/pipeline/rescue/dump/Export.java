@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue.dump;
 
+import io.tidemark.pipeline.rescue.scratch.ExportOutput;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.tde.DatabaseKeys;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What is written in pg_dump's custom format: a whole database, or some of its schemas. */
 public sealed interface Export permits DatabaseExport, SchemaExport {
-    DatabaseExport.Output output();
+    ExportOutput output();
 
     DatabaseExport.Run run();
 

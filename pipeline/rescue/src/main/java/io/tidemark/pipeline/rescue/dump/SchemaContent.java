@@ -38,11 +38,10 @@ record SchemaContent(PostgresConnection session, List<String> oids) {
     private static final String EXTENSIONS =
             "SELECT extname FROM lost JOIN pg_extension e ON class = e.tableoid AND id = e.oid ORDER BY 1";
 
-    /** An object that belongs to another lost one comes back with it, or is named with it. pg_dump leaves publications out. */
+    /** An object that belongs to another lost one comes back with it, or is named with it. */
     private static final String LEFT_OUT = """
         SELECT pg_describe_object(class, id, part) COLLATE "C" FROM lost l
-        WHERE class IN ('pg_publication_rel'::regclass, 'pg_publication_namespace'::regclass)
-            OR class <> 'pg_extension'::regclass AND is_inside IS NOT TRUE
+        WHERE class <> 'pg_extension'::regclass AND is_inside IS NOT TRUE
                 AND (part = 0 OR (class, id, 0) NOT IN (TABLE reached))
                 AND NOT EXISTS (
                     SELECT FROM pg_depend WHERE classid = l.class AND objid = l.id

@@ -14,13 +14,14 @@ import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport.Dumped;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport.Load;
-import io.tidemark.pipeline.rescue.dump.DatabaseExport.Output;
 import io.tidemark.pipeline.rescue.dump.DatabaseExport.Run;
 import io.tidemark.pipeline.rescue.scratch.ArchivedRows;
 import io.tidemark.pipeline.rescue.scratch.EnforcedEncryption;
+import io.tidemark.pipeline.rescue.scratch.ExportOutput;
 import io.tidemark.pipeline.rescue.scratch.ExtensionStorage;
 import io.tidemark.pipeline.rescue.scratch.LargeObjects;
 import io.tidemark.pipeline.rescue.scratch.PgDump;
+import io.tidemark.pipeline.rescue.scratch.Publications;
 import io.tidemark.pipeline.rescue.scratch.RowProof;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
 import io.tidemark.pipeline.rescue.scratch.StoredNames;
@@ -45,13 +46,21 @@ import org.jspecify.annotations.Nullable;
  * @param newName the name under which the only schema is loaded; null for its own
  */
 public record SchemaExport(
-        List<WantedName> schemas, Output output, @Nullable String newName, Run run) implements Export {
+        List<WantedName> schemas, ExportOutput output, @Nullable String newName, Run run) implements Export {
     private static final String NAMES = "SELECT nspname FROM pg_namespace WHERE oid = ";
 
     /** pg_dump takes this privilege for granted, but a schema public that is made again does not have it. */
     private static final String PUBLIC_USAGE = """
         SELECT 'GRANT USAGE ON SCHEMA public TO PUBLIC' FROM pg_namespace, aclexplode(nspacl)
         WHERE nspname = 'public' AND grantee = 0 AND privilege_type = 'USAGE' AND oid IN\s""";
+
+    /** Default privileges without a schema would apply to all that pg_restore makes, and a dump revokes none of them. */
+    private static final String DEFAULT_PRIVILEGES = "SELECT FROM pg_default_acl WHERE defaclnamespace = 0 AND ";
+
+    private static final String REQUIRE_NO_DEFAULTS = "DO $$BEGIN IF EXISTS (" + DEFAULT_PRIVILEGES
+            + "pg_get_userbyid(defaclrole) = current_user) THEN RAISE $e$this role has default privileges: load as another superuser$e$; END IF; END$$";
+
+    private static final String ROLE_WITHOUT_DEFAULTS = "tidemark_load";
 
     /**
      * What a dump has of schemas.
@@ -130,14 +139,18 @@ public record SchemaExport(
         List<String> names = shown(session, names(content));
         List<String> roles = content.roles().stream().map(ServerEncoding::shown).toList();
         List<String> options = new ArrayList<>();
-        content.extensions().forEach(extension -> options.add("--extension=" + quoted(extension)));
+        extensions(content).forEach(extension -> options.add("--extension=" + quoted(extension)));
         List<String> leftOut = new ArrayList<>(shown(session, content.leftOut()));
         leftOut.addAll(shown(session, ExtensionStorage.leftOut(session, content.tables())));
         Notes notes = notes(content, leftOut);
         Long rows = run == Run.DRY ? null : Long.valueOf(provenRows(content, dump, notes));
 
         // From here on, the scratch server is changed into what the dump is to have.
-        List<String> attaching = newName == null ? new OuterParents(content).detach() : rename(content, newName, notes);
+        List<String> attaching =
+                new ArrayList<>(newName == null ? new OuterParents(content).detach() : rename(content, newName, notes));
+        if (newName == null) {
+            attaching.addAll(Publications.of(session, content.scope(), content.oids()).statements());
+        }
         names(content).forEach(name -> options.add("--schema=" + quoted(name)));
         Load load = load(content, attaching, keys, notes);
         long bytes = 0;
@@ -147,6 +160,11 @@ public record SchemaExport(
             }
         }
         return new Dumped(dump.database(), bytes, roles, notes.all(), load, new Content(names, rows, leftOut));
+    }
+
+    /** A copy beside the schema that holds pg_tde uses the extension there. No table names that schema. */
+    private List<String> extensions(SchemaContent content) {
+        return content.extensions().stream().filter(name -> newName == null || !name.equals("pg_tde")).toList();
     }
 
     private static List<String> names(SchemaContent content) {
@@ -200,7 +218,7 @@ public record SchemaExport(
     }
 
     /** Returns the statements that attach partitions after the load. */
-    private static List<String> rename(SchemaContent content, String typed, Notes notes) {
+    private List<String> rename(SchemaContent content, String typed, Notes notes) {
         PostgresConnection session = content.session();
         Optional<String> taken = oid(session, typed);
         if (taken.equals(Optional.of(content.oids().get(0)))) {
@@ -213,7 +231,7 @@ public record SchemaExport(
                             + "': the database has that schema at the target, or cannot have one of that name",
                     "choose another name");
         }
-        List<String> extensions = content.extensions();
+        List<String> extensions = extensions(content);
         if (!extensions.isEmpty()) {
             throw new UsageError(
                     "the schema holds extensions, which a database can have only once: "
@@ -245,14 +263,13 @@ public record SchemaExport(
         Stream.of(attaching, content.texts(PUBLIC_USAGE + "(" + String.join(", ", content.oids()) + ")"))
                 .forEach(after::addAll);
         DatabaseDefinition database = new DatabaseDefinition(session);
+        boolean hasDefaults = !awaitList(session.rows(DEFAULT_PRIVILEGES + "defaclrole IN (SELECT oid FROM pg_roles WHERE rolsuper)")).isEmpty();
         return new Load(
                 database.name(),
                 session.encoding().name(),
-                List.of(),
-                List.of(),
-                encrypted.settings(),
+                List.of(), hasDefaults ? List.of() : List.of(REQUIRE_NO_DEFAULTS), encrypted.settings(),
                 database.fitsOneTransaction("SELECT count(*) FROM pg_class WHERE " + content.scope()),
                 after.stream().map(database::bytesOf).toList(),
-                database.superusers());
+                database.superusers(), hasDefaults ? ROLE_WITHOUT_DEFAULTS : null);
     }
 }

@@ -79,7 +79,7 @@ record Definitions(List<String> userCode, List<String> attaching, ServerEncoding
      *
      * @param dependents statements that need the keys, and that rules and policies may need
      */
-    Parts arrange(DumpedSchema preData, DumpedSchema postData, Attach attach, String dependents) {
+    Parts arrange(DumpedSchema preData, DumpedSchema postData, Attach attach, Privileges privileges, String dependents) {
         Predicate<Entry> attaches = entry ->
                 entry.type().endsWith(" ATTACH") && attaching.stream().anyMatch(text -> entry.contains(text, encoding));
         List<Entry> before = new ArrayList<>(
@@ -96,7 +96,7 @@ record Definitions(List<String> userCode, List<String> attaching, ServerEncoding
         (attach == Attach.BEFORE_ROWS ? before : after)
                 .addAll(preData.entries().stream().filter(attaches).toList());
         return new Parts(
-                preData.head() + "\n" + text(before) + preData.tail(),
+                preData.head() + "\n" + text(before, privileges) + preData.tail(),
                 postData.head() + "\n" + text(after) + dependents + text(rest) + postData.tail());
     }
 
@@ -105,7 +105,14 @@ record Definitions(List<String> userCode, List<String> attaching, ServerEncoding
                 && userCode.stream().anyMatch(text -> entry.contains(text, encoding));
     }
 
-    String text(List<Entry> entries) {
+    /** Returns the statements that make relations, and give them exactly their privileges. */
+    String text(List<Entry> entries, Privileges privileges) {
+        Predicate<Entry> grants = entry -> entry.type().equals("ACL");
+        return text(entries.stream().filter(grants.negate()).toList())
+                + privileges.around(text(entries.stream().filter(grants).toList()));
+    }
+
+    private String text(List<Entry> entries) {
         return entries.stream()
                 .map(entry ->
                         entry.placement() + (WITH_ROWS.contains(entry.type()) ? EnforcedEncryption.BEFORE_A_TABLE : "")

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param foreignKeys of other tables
  * @param others descriptions of what a script does not bring back, for people
  */
-record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> others) {
-    static final Dependents NONE = new Dependents(List.of(), List.of(), List.of());
+record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications publications, List<String> others) {
+    static final Dependents NONE = new Dependents(List.of(), List.of(), Publications.NONE, List.of());
 
     /**
      * A drop reaches all that depends on a dropped object, and also the whole of which a dropped object is an internal part: the view
@@ -65,7 +65,8 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
         SELECT pg_describe_object(class, id, part) FROM lost l
         WHERE NOT (class = 'pg_class'::regclass AND (id IN (TABLE tables) OR id IN (SELECT oid FROM views)))
             AND NOT (class = 'pg_constraint'::regclass AND id IN (SELECT oid FROM keys))
-            AND (class IN ('pg_publication_rel'::regclass, 'pg_statistic_ext'::regclass)
+            AND (class = 'pg_statistic_ext'::regclass
+                OR class = 'pg_publication_rel'::regclass AND id IN (SELECT oid FROM pg_publication_rel r WHERE NOT %s)
                 OR class = 'pg_trigger'::regclass AND id IN (
                     SELECT oid FROM pg_trigger WHERE NOT tgisinternal AND tgrelid NOT IN (TABLE tables UNION SELECT oid FROM views))
                 OR NOT EXISTS (
@@ -80,7 +81,9 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
                 RETURN;
             END IF;
             EXECUTE %3$s;%4$s
-        EXCEPTION WHEN OTHERS THEN
+        EXCEPTION WHEN SQLSTATE 'TM002' THEN
+            RAISE;
+        WHEN OTHERS THEN
             RAISE WARNING '%% is not brought back: %%', %2$s, SQLERRM;
         END""";
 
@@ -141,19 +144,18 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
                                 value(row, 3),
                                 value(row, 4),
                                 row.text(5)))),
-                awaitList(session.rows(lost + OTHERS).map(row -> value(row, 0))));
+                Publications.of(session, "oid = ANY (" + ScriptText.relations(tables) + ")", List.of()),
+ awaitList(session.rows(lost + String.format(Locale.ROOT, OTHERS, Publications.IS_MEMBER)).map(row -> value(row, 0))));
     }
 
     /** Returns descriptions of what the script brings back. */
     List<String> included() {
-        return Stream.concat(
-                        views.stream().map(View::description),
-                        foreignKeys.stream().map(ForeignKey::description))
+        return Stream.of(views.stream().map(View::description), foreignKeys.stream().map(ForeignKey::description), publications.descriptions().stream()).flatMap(some -> some)
                 .toList();
     }
 
     /** Returns the statements, which need the tables with their keys and rows. */
-    String script(PgDump dump, Definitions definitions) throws IOException {
+    String script(PostgresConnection session, PgDump dump, Definitions definitions) throws IOException {
         StringBuilder script = new StringBuilder();
         for (ForeignKey key : foreignKeys) {
             String name = SqlText.quoted(key.name());
@@ -176,7 +178,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
                     + ScriptText.SAFE_PATH.strip();
             String description = literal(view.description());
             String statements = definitions.text(
-                    dump.schema("--schema-only", List.of(view.name())).entries());
+                    dump.schema("--schema-only", List.of(view.name())).entries(), Privileges.of(session, List.of(view.name())));
             script.append(ScriptText.block(String.format(
                     Locale.ROOT,
                     VIEW,
@@ -187,7 +189,8 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, List<String> o
                             ? String.format(Locale.ROOT, REFRESH, ScriptText.dollarQuoted(refresh), description)
                             : "")));
         }
-        others.forEach(other -> script.append(ScriptText.block(
+        publications.statements().forEach(statement -> script.append(statement).append(";\n"));
+ others.forEach(other -> script.append(ScriptText.block(
                 "BEGIN RAISE WARNING 'this script does not bring back: %', " + literal(other) + "; END")));
         return script.toString();
     }

@@ -4,7 +4,10 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.restore.draft.Draft;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -17,14 +20,9 @@ import java.nio.file.attribute.PosixFilePermissions;
  *
  * @param path absolute
  */
-public record ExportFile(Path path, Plaintext plaintext) {
-    /** Whether rows of a cluster that pg_tde encrypts may be written. */
-    public enum Plaintext {
-        ALLOWED,
-        REFUSED
-    }
+public record ExportFile(Path path, Plaintext plaintext) implements ExportOutput {
 
-    /** Fails if the file exists, or cannot be made. */
+    @Override
     public void requireWritable() {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             throw new RefusedForSafety(
@@ -36,13 +34,27 @@ public record ExportFile(Path path, Plaintext plaintext) {
         }
     }
 
-    /** Fails unless the user allows rows of an encrypted cluster in the file. */
+    @Override
     public void requirePlaintextAllowed() {
-        if (plaintext == Plaintext.REFUSED) {
-            throw new RefusedForSafety(
-                    "pg_tde encrypts this cluster, and '" + path + "' would have its rows unencrypted",
-                    "add --allow-plaintext-file, and choose a place that is safe for them");
-        }
+        plaintext.require("'" + path + "'");
+    }
+
+    @Override
+    public Draft draft(ScratchPlace place) throws IOException {
+        Path partial = begin(place);
+        OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial));
+        return new Draft() {
+            @Override
+            public OutputStream out() {
+                return out;
+            }
+
+            @Override
+            public long publish() throws IOException {
+                out.close();
+                return ExportFile.this.publish(partial);
+            }
+        };
     }
 
     /** Returns an empty file beside this one. It goes with the scratch directory, unless it is published before. */
@@ -65,7 +77,8 @@ public record ExportFile(Path path, Plaintext plaintext) {
         return Files.size(path);
     }
 
-    public StoreFailed notWritten(Exception why) {
+    @Override
+ public StoreFailed notWritten(Exception why) {
         return new StoreFailed("cannot write '" + path + "': " + SystemWords.of(why), why);
     }
 }

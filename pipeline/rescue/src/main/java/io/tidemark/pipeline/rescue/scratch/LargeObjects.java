@@ -56,7 +56,7 @@ public record LargeObjects(List<Long> oids, List<String> unsearched) {
     private static final String BEGIN = """
         SELECT NOT EXISTS (SELECT FROM pg_largeobject_metadata WHERE oid = %1$d) AS tidemark_lost \\gset
         \\if :tidemark_lost
-        SELECT lo_create(%1$d) AS tidemark_unused \\gset
+        SELECT pg_temp.tidemark_new_object(%1$d) AS tidemark_unused \\gset
         """;
 
     private static final String OWN = """

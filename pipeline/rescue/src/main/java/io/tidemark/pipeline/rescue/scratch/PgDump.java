@@ -48,18 +48,18 @@ public record PgDump(Path program, ScratchServer server, String database, Server
         default void approve(String consequence) throws IOException {}
     }
 
-    /** @param part an option that leaves the rows out, such as {@code --section=pre-data} */
+    /**
+ * @param part an option that leaves the rows out, such as {@code --section=pre-data}
+ * @param relations with their schemas, both always in double quotes
+ */
     DumpedSchema schema(String part, List<String> relations) throws IOException {
         Path file = server.place().root().resolve("schema.sql");
-        Files.deleteIfExists(file);
-        append(List.of(part), relations, file);
+        
+        finish(start(List.of(part), relations, Redirect.to(file.toFile())), NO_FILE);
         return DumpedSchema.parse(encoding.decode(WholeFile.LIST.bytes(file)));
     }
 
-    /** @param relations with their schemas, both always in double quotes */
-    void append(List<String> options, List<String> relations, Path file) throws IOException {
-        finish(start(options, relations, Redirect.appendTo(file.toFile())), NO_FILE);
-    }
+    
 
     /**
      * Writes the custom format. The file must not be opened for appending: pg_dump goes back, and notes where each table begins.

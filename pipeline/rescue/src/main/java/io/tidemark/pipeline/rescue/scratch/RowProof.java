@@ -32,7 +32,7 @@ public final class RowProof {
             UNION SELECT root, inhrelid FROM links JOIN tree ON inhparent = tree.oid)
         SELECT root::regclass, oid::regclass, relkind, oid IN (TABLE named), oid < 16384, (
             SELECT quote_ident(attname) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''
-            ORDER BY attnum LIMIT 1)
+            ORDER BY attnum LIMIT 1), oid::text AS number
         FROM tree JOIN pg_class c USING (oid) WHERE relpersistence <> 't' ORDER BY root, oid""";
 
     /** The planner looks into the functions of a partition key, and these may call others without their schema. */
@@ -43,6 +43,7 @@ public final class RowProof {
     private final String database;
     private final Map<String, List<Member>> trees = new LinkedHashMap<>();
     private final Map<String, Long> copied = new HashMap<>();
+ private final Map<Long, Long> byOid = new HashMap<>();
 
     /** @param kind as in {@code pg_class.relkind} */
     private record Member(String name, String kind, boolean isExported) {}
@@ -68,6 +69,7 @@ public final class RowProof {
                         member.name(),
                         await(session.query("COPY " + member.name() + column + " TO '/dev/null'"))
                                 .affected());
+ byOid.put(Long.valueOf(value(row, 6)), copied.getOrDefault(member.name(), 0L));
             }
         }
     }
@@ -75,6 +77,11 @@ public final class RowProof {
     /** Returns how many rows the export must have. */
     public long rows() {
         return copied.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns how many of them one table has. */
+    long rows(long oid) {
+        return byOid.getOrDefault(oid, 0L);
     }
 
     /**

@@ -27,7 +27,8 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
   WITH RECURSIVE tree(oid, depth) AS (
       SELECT %s::pg_catalog.oid, 0 UNION SELECT inhrelid, depth + 1 FROM pg_catalog.pg_inherits JOIN tree ON inhparent = tree.oid
       WHERE NOT inhdetachpending)
-  SELECT n.nspname, c.relname, c.relkind, c.relpersistence, coalesce(a.amname, '')
+  SELECT n.nspname, c.relname, c.relkind, c.relpersistence, coalesce(a.amname, ''), c.oid, EXISTS (
+      SELECT FROM pg_catalog.pg_depend WHERE classid = c.tableoid AND objid = c.oid AND deptype = 'e')
   FROM (SELECT oid, min(depth) AS depth FROM tree GROUP BY oid) t
   JOIN pg_catalog.pg_class c ON c.oid = t.oid
   JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
@@ -39,7 +40,7 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
      * @param name with its schema, both always in double quotes. pg_dump then reads it as a name and not as a pattern
      * @param kind as in {@code pg_class.relkind}
      */
-    record Member(String name, String kind, String persistence, String method) {}
+    record Member(String name, String kind, String persistence, String method, long oid, boolean isOfExtension) {}
 
     /**
      * Finds a table in the only database that has it.
@@ -90,17 +91,19 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
                         quoted(value(row, 0)) + "." + quoted(value(row, 1)),
                         value(row, 2),
                         value(row, 3),
-                        value(row, 4)))
-                .toList();
-        List<String> columns = awaitList(session.rows("SELECT attname FROM pg_catalog.pg_attribute WHERE attrelid = "
-                        + oid + " AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum"))
-                .stream()
-                .map(row -> quoted(value(row, 0)))
+                        value(row, 4), Long.parseLong(value(row, 5)), value(row, 6).equals("t")))
                 .toList();
         if (members.isEmpty()) {
             throw new RefusedForSafety("a temporary table has no rows in a backup");
         }
-        return new SourceTable(database, members.get(0).name(), members, columns);
+        return new SourceTable(database, members.get(0).name(), members, columns(session, oid));
+    }
+
+    /** @param oid an expression */
+    static List<String> columns(PostgresConnection session, String oid) {
+        return awaitList(session.rows("SELECT quote_ident(attname) FROM pg_attribute WHERE attrelid = " + oid
+                        + " AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum")
+                .map(row -> value(row, 0)));
     }
 
     /** Fails unless the backup has all rows of the table. */
@@ -121,12 +124,23 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
         }
     }
 
+    /** Fails if an extension has made the table, because pg_dump writes no definition then. */
+    void requireOwnDefinition() {
+        if (members.stream().anyMatch(Member::isOfExtension)) {
+            throw new RefusedForSafety(name + " belongs to an extension, so no script can create it", "add --data-only, or --load-as NAME");
+        }
+    }
+
     /** Returns the names of the members that have rows of their own. */
     List<String> stored() {
         return members.stream()
                 .filter(member -> member.kind().equals("r"))
                 .map(Member::name)
                 .toList();
+    }
+
+    long oid() {
+        return members.get(0).oid();
     }
 
     /** Returns whether tables inherit from it that are not partitions. */

@@ -44,6 +44,13 @@ public final class StoredNames {
                         .toList();
     }
 
+    /** Does the same, with quotes where SQL needs them. */
+    public static List<String> quotedSpellings(PostgresConnection session, String typed) {
+        return spellings(session, typed).stream()
+                .map(name -> value(await(session.query("SELECT quote_ident(" + literal(name) + ")")).single(), 0))
+                .toList();
+    }
+
     /** Returns a name of the database for people. The server knows some encodings that Java does not. */
     public static String shown(PostgresConnection session, String stored) {
         String guessed = ServerEncoding.shown(stored);

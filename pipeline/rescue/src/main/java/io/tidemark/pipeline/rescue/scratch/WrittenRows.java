@@ -3,11 +3,9 @@ package io.tidemark.pipeline.rescue.scratch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Counts the rows in a file that {@link TableExport} has written. Memory does not grow with the length of a row. Blocks. */
+/** Counts the rows in a script that pg_restore prints. Memory does not grow with the length of a row. Blocks. */
 final class WrittenRows {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final byte[] BEGIN = " FROM stdin;".getBytes(StandardCharsets.US_ASCII);
@@ -16,30 +14,8 @@ final class WrittenRows {
 
     private WrittenRows() {}
 
-    /** A line feed ends a row unless it is in quotes. The first line has the names of the columns. */
-    static long inCsv(Path file) throws IOException {
-        long lines = 0;
-        boolean quoted = false;
-        byte[] buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = Files.newInputStream(file)) {
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                for (int i = 0; i < read; i++) {
-                    quoted ^= buffer[i] == '"';
-                    lines += buffer[i] == '\n' && !quoted ? 1 : 0;
-                }
-            }
-        }
-        return lines - 1;
-    }
-
     /** Each row is one line, between {@code COPY … FROM stdin;} and {@code \.}. Rows whose end is missing do not count. */
-    static long inScript(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return inScript(in);
-        }
-    }
-
-    static long inScript(InputStream in) throws IOException {
+ static long inScript(InputStream in) throws IOException {
         Script script = new Script();
         byte[] buffer = new byte[BUFFER_BYTES];
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {

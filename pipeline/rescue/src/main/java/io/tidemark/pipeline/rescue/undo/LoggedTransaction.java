@@ -8,6 +8,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.base.event.Plural;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.RowChange;
@@ -25,6 +26,7 @@ import io.tidemark.pipeline.restore.holes.Holes;
 import io.tidemark.pipeline.restore.holes.WholeDatabaseNeeded;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.search.before.UndonePeriod;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,10 +35,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -45,13 +49,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the WAL says about one committed transaction.
+ * What the WAL says about one committed transaction, or about those of a period together.
  *
- * @param commit where its commit record begins
+ * @param commit where its commit record begins; for a period, that of the last one
  * @param xids its own ID, and those of its committed subtransactions
  * @param pages the pages in which it has changed rows, by their files
  * @param dropped the files that its commit removes
  * @param isComplete false if it may have begun before the backup, so that {@code pages} may lack some
+ * @param period null for one transaction
  */
 public record LoggedTransaction(
         long xid,
@@ -59,7 +64,15 @@ public record LoggedTransaction(
         Set<Long> xids,
         Map<RelFileLocator, Pages> pages,
         List<RelFileLocator> dropped,
-        boolean isComplete) {
+        boolean isComplete,
+        @Nullable Period period) {
+
+    /**
+     * @param undone how many transactions are undone
+     * @param staying those of {@code xids} whose work stays
+     */
+    public record Period(int undone, Set<Long> staying) {}
+
     private static final long SHARED = 0;
     private static final Pattern CHECKPOINT =
             Pattern.compile("(?m)^CHECKPOINT LOCATION: ([0-9A-F]{1,8}/[0-9A-F]{1,8})$");
@@ -109,12 +122,33 @@ public record LoggedTransaction(
         }
         Set<Long> xids = new HashSet<>(end.subtransactions());
         xids.add(xid);
-        return read(plan, xid, end.lsn(), xids, trail);
+        return read(plan, xid, end.lsn(), xids, trail, null);
+    }
+
+    /** Reads the WAL of a period once, however many transactions it has. The plan ends before the first one. */
+    public static LoggedTransaction find(RestorePlan plan, UndonePeriod.Found found, RowTrail trail) {
+        ReplayedLog log = plan.draft().log();
+        NavigableMap<Lsn, Boolean> stays = new TreeMap<>();
+        found.undone().forEach(one -> stays.put(one.lsn(), false));
+        found.between().forEach(one -> stays.put(one.lsn(), true));
+        Set<Long> xids = new HashSet<>();
+        Set<Long> staying = new HashSet<>();
+        for (WalSegmentName segment : stays.keySet().stream().map(log::segmentAt).distinct().toList()) {
+            awaitDone(log.records(segment, record -> {
+                Boolean own = stays.get(record.start().lsn());
+                if (own != null) {
+                    List<Long> all = EndRecord.commit(record).orElseThrow().xids();
+                    xids.addAll(all);
+                    staying.addAll(own ? all : List.of());
+                }
+            }));
+        }
+        trail.followDeletes();
+        return read(plan, found.undone().get(0).xid(), stays.lastKey(), xids, trail, new Period(found.undone().size(), staying));
     }
 
     private static LoggedTransaction read(
-            RestorePlan plan, long xid, Lsn commit, Set<Long> xids, @Nullable RowTrail trail) {
-        ReplayedLog log = plan.draft().log();
+            RestorePlan plan, long xid, Lsn commit, Set<Long> xids, @Nullable RowTrail trail, @Nullable Period period) { ReplayedLog log = plan.draft().log();
         Lsn redo = plan.draft().backup().redo();
         long least = Collections.min(xids);
         long greatest = Collections.max(xids);
@@ -139,9 +173,17 @@ public record LoggedTransaction(
                 }
             }
         };
-        boolean isComplete = beganAfterBackup(plan, xid);
+        long oldest = Collections.min(xids, (one, other) -> (int) (one - other));
+        boolean isComplete = beganAfterBackup(plan, oldest);
         if (trail != null && !isComplete) {
-            segmentsBefore(log, redo, xid).forEach(segment -> awaitDone(log.records(segment, reading)));
+            Deque<WalSegmentName> earlier = new ArrayDeque<>();
+            isComplete = addSegmentsBefore(log, redo, oldest, earlier) && period != null;
+            earlier.forEach(segment -> awaitDone(log.records(segment, reading)));
+        }
+        if (period != null && !isComplete) {
+            throw new RefusedForSafety(
+                    "transaction " + oldest + " of the period may have begun before the WAL that the archive has",
+                    "begin the period later, and undo that transaction alone: --xid " + oldest);
         }
         Lsn last = commit.alignedDown(log.segmentSize().bytes());
         LogQuestion wrote = facts -> facts.xids() != null
@@ -152,12 +194,11 @@ public record LoggedTransaction(
                 .concatWithValues(log.segmentAt(commit))
                 .transform(inTurn(segment -> log.records(segment, reading), 1)));
         log.requireAllRead();
-        return new LoggedTransaction(xid, commit, xids, pages, dropped, isComplete);
+        return new LoggedTransaction(xid, commit, xids, pages, dropped, isComplete, period);
     }
 
-    /** Returns the segments before the backup's first one, back to one that has only older transactions or cannot be read. */
-    private static Deque<WalSegmentName> segmentsBefore(ReplayedLog log, Lsn redo, long xid) {
-        Deque<WalSegmentName> segments = new ArrayDeque<>();
+    /** Adds the segments before the backup's first one. Returns whether it has come to one with only older transactions, and not to one that cannot be read. */
+    private static boolean addSegmentsBefore(ReplayedLog log, Lsn redo, long xid, Deque<WalSegmentName> segments) {
         int bytes = log.segmentSize().bytes();
         for (Lsn end = redo.alignedDown(bytes); end.isAfter(new Lsn(bytes)); end = end.plus(-bytes)) {
             WalSegmentName segment = log.segmentAt(end.plus(-bytes));
@@ -169,18 +210,15 @@ public record LoggedTransaction(
                     }
                 }));
             } catch (RuntimeException unread) {
-                if (Unreadable.isDamagedOrMissing(unread) || Unreadable.isDamagedOrWithoutKey(unread)) {
-                    break;
+                if (Unreadable.isDamagedOrMissing(unread) || Unreadable.isDamagedOrWithoutKey(unread)) { return false;
                 }
                 throw unread;
             }
-            if (areOlder.equals(Set.of(true))) {
-                break;
+            if (areOlder.equals(Set.of(true))) { return true;
             }
             segments.addFirst(segment);
         }
-        return segments;
-    }
+        return true; }
 
     /** The checkpoint with which the backup begins has the next ID that was free then. */
     private static boolean beganAfterBackup(RestorePlan plan, long xid) {
@@ -198,6 +236,11 @@ public record LoggedTransaction(
                 })
                 .onErrorComplete(Unreadable::isDamagedOrWithoutKey));
         return later.get();
+    }
+
+    /** For messages: {@code transaction 7412}. */
+    public String words() {
+        return period == null ? "transaction " + xid : "the period of " + Plural.of(period.undone(), "transaction");
     }
 
     /** Returns the database in which it has changed rows; empty if the WAL does not show one. */

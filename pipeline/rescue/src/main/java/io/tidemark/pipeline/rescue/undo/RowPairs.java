@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.rescue.undo;
 
+import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,10 +19,17 @@ import org.jspecify.annotations.Nullable;
  * together. A row that was deleted and inserted again with the same key is a pair too. All new versions come first. Blocks.
  */
 final class RowPairs implements AutoCloseable {
-    private final UndoScript script;
+    /** Sets a new version without a known origin apart from an old one that had the same place. */
+ private static final long WITHOUT_ORIGIN = 1L << 62;
+
+ private final UndoScript script;
     private final LostObjects objects;
     private final NumberMap origins;
     private final boolean pairsByKey;
+    private final @Nullable RowChains chains;
+
+    /** The only columns that are set back, quoted for SQL; empty for whole rows. */
+    private final Set<String> columns;
 
     /** For each new version: the number of its table, and a digest of each column. */
     private final NumberFile written;
@@ -64,9 +72,9 @@ final class RowPairs implements AutoCloseable {
             UndoScript script,
             LostObjects objects,
             LoggedTransaction transaction,
-            RowTrail trail,
-            NumberMap origins,
-            Path directory) {
+            RowTrail trail, NumberMap origins, @Nullable RowChains chains, Set<String> columns, Path directory) {
+ this.chains = chains;
+ this.columns = columns;
         this.script = script;
         this.objects = objects;
         this.origins = origins;
@@ -88,7 +96,8 @@ final class RowPairs implements AutoCloseable {
         Counts counts = of(table);
         long origin = origins.get(place);
         boolean isByKey = origin == RowTrail.INSERTED && pairsByKey;
-        UUID pair = isByKey ? identity : new UUID(0, origin > 0 ? origin : place);
+        UUID pair = isByKey ? identity : new UUID(0, origin > 0 ? origin : place | WITHOUT_ORIGIN);
+ noteShared(UndoScript.Side.NEW, place, pair);
         script.row(counts.number, UndoScript.Side.NEW, pair, null, line);
         counts.inserted++;
         counts.unexplained += origin == RowTrail.INSERTED ? 0 : 1;
@@ -105,7 +114,8 @@ final class RowPairs implements AutoCloseable {
         Counts counts = of(table);
         boolean isFollowed = positions.get(place) != NumberMap.NONE;
         UUID pair = isFollowed ? new UUID(0, place) : identity;
-        long position = positions.get(pair.getLeastSignificantBits());
+        noteShared(UndoScript.Side.OLD, place, pair);
+ long position = positions.get(pair.getLeastSignificantBits());
         if (position == NumberMap.NONE) {
             script.row(counts.number, UndoScript.Side.OLD, pair, null, line);
             counts.deleted++;
@@ -116,17 +126,31 @@ final class RowPairs implements AutoCloseable {
         digests = digests == null ? written.mapped() : digests;
         Counts now = tables.get((int) digests.get(position - 1) - 1);
         script.row(counts.number, UndoScript.Side.OLD, pair, now.number == counts.number ? null : now.number, line);
-        now.updated++;
+        if (!columns.isEmpty() && now.number != counts.number) {
+            throw new RefusedForSafety(
+                    "rows have moved to another partition, so single columns of them cannot be set back",
+                    "leave --column out");
+        }
         now.inserted--;
+        boolean isSetBack = columns.isEmpty();
         now.unexplained -= isFollowed ? 1 : 0;
         List<String> fields = fields(line);
         for (int column : counts.byName) {
-            if (digests.get(position++) != digest(pair, fields.get(column))) {
+            if (digests.get(position++) != digest(pair, fields.get(column))
+                    && (columns.isEmpty() || columns.contains(table.columns().get(column)))) {
+                isSetBack = true;
                 now.changed.add(table.columns().get(column));
                 if (table.objectColumns().contains(column)) {
                     objects.addReferences(fields.get(column));
                 }
             }
+        }
+        now.updated += isSetBack ? 1 : 0;
+    }
+
+    private void noteShared(UndoScript.Side side, long place, UUID pair) {
+        if (chains != null && chains.isShared(side, place)) {
+            script.shared(pair);
         }
     }
 
@@ -174,13 +198,11 @@ final class RowPairs implements AutoCloseable {
     List<Undo.Table> counted() {
         Set<Long> unpaired = unpaired();
         return tables.stream()
-                .filter(counts -> counts.deleted + counts.updated + counts.inserted > 0)
+                .filter(counts -> counts.updated + (columns.isEmpty() ? counts.deleted + counts.inserted : 0) > 0)
                 .sorted(Comparator.comparing(counts -> counts.table.oid()))
                 .map(counts -> new Undo.Table(
                         ServerEncoding.shown(counts.table.name()),
-                        counts.deleted,
-                        counts.updated,
-                        counts.inserted,
+                        columns.isEmpty() ? counts.deleted : 0, counts.updated, columns.isEmpty() ? counts.inserted : 0,
                         counts.table.columns().stream()
                                 .filter(counts.changed::contains)
                                 .map(ServerEncoding::shown)

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.rescue.undo;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.postgres.wal.BlockReference;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows each row through the records of one transaction, from the place of its old version to that of its last one. So a row stays
@@ -37,6 +40,9 @@ public final class RowTrail implements AutoCloseable {
     /** Stands there for an insert that ON CONFLICT has taken back. The row of another transaction may then get its place. */
     private static final long TAKEN_BACK = -4;
 
+    /** Stands there for a delete. */
+    private static final long DELETED = -5;
+
     private static final int LINE_BITS = 12;
     private static final int FILE_SHIFT = Integer.SIZE + LINE_BITS;
     private static final int OLD_LINE_AT = 4;
@@ -48,8 +54,10 @@ public final class RowTrail implements AutoCloseable {
     private final Path directory;
     private final Map<RelFileLocator, Integer> files = new HashMap<>();
 
-    /** Two numbers for each step: from where, and to where. */
+    /** Three numbers for each step: from where, to where, and by which transaction. */
     private final NumberFile steps;
+
+    private boolean followsDeletes;
 
     /** @param directory for files that have no values of rows */
     public RowTrail(Path directory) {
@@ -57,11 +65,26 @@ public final class RowTrail implements AutoCloseable {
         this.steps = new NumberFile(directory.resolve("steps"));
     }
 
+    /** Deletes are needed only if the scratch servers do not show them. */
+    void followDeletes() {
+        followsDeletes = true;
+    }
+
+    /** Returns the number of the file in a place. */
+    static long fileOf(long place) {
+        return place >> FILE_SHIFT;
+    }
+
+    /** Returns a place as a {@code ctid}. */
+    static String ctid(long place) {
+        return "(" + (place >> LINE_BITS & 0xFFFF_FFFFL) + "," + (place & (1 << LINE_BITS) - 1) + ")";
+    }
+
     long place(RelFileLocator file, long page, int line) {
         return number(file) << FILE_SHIFT | page << LINE_BITS | line;
     }
 
-    private long number(RelFileLocator file) {
+    long number(RelFileLocator file) {
         return files.computeIfAbsent(file, any -> files.size() + 1);
     }
 
@@ -78,76 +101,79 @@ public final class RowTrail implements AutoCloseable {
         ByteBuffer main = record.mainData().slice().order(ByteOrder.LITTLE_ENDIAN);
         BlockReference page = record.blocks().get(0);
         if (change.isMove() || change.rows() < 0) {
-            step(place(page, main.getShort(OLD_LINE_AT)), change.isMove() ? MOVED : TAKEN_BACK);
+            step(record, place(page, main.getShort(OLD_LINE_AT)), change.isMove() ? MOVED : TAKEN_BACK);
         } else if (change.kind() == RowChange.Kind.UPDATED) {
             BlockReference old = record.blocks().stream()
                     .filter(block -> block.id() == OLD_PAGE && block.fork() == ForkNumber.MAIN)
                     .findFirst()
                     .orElse(page);
-            step(place(old, main.getShort(OLD_LINE_AT)), place(page, main.getShort(NEW_LINE_AT)));
-        } else if (change.kind() == RowChange.Kind.INSERTED
-                && record.resourceManager().equals(RmgrId.HEAP)) {
-            step(INSERTED, place(page, main.getShort(0)));
+            step(record, place(old, main.getShort(OLD_LINE_AT)), place(page, main.getShort(NEW_LINE_AT)));
+        } else if (change.kind() == RowChange.Kind.DELETED && followsDeletes) {
+            step(record, place(page, main.getShort(OLD_LINE_AT)), DELETED);
+        } else if (change.kind() == RowChange.Kind.INSERTED && record.resourceManager().equals(RmgrId.HEAP)) {
+            step(record, INSERTED, place(page, main.getShort(0)));
         } else if (change.kind() == RowChange.Kind.INSERTED) {
             boolean isNewPage = (record.operation() & MAKES_THE_PAGE) != 0;
             for (int i = 0; i < change.rows(); i++) {
-                step(INSERTED, place(page, isNewPage ? i + 1 : main.getShort(LINES_AT + i * Short.BYTES)));
+                step(record, INSERTED, place(page, isNewPage ? i + 1 : main.getShort(LINES_AT + i * Short.BYTES)));
             }
         }
     }
 
-    private void step(long from, long to) {
-        steps.add(from);
-        steps.add(to);
+    private void step(WalRecord record, long from, long to) { steps.add(from); steps.add(to); steps.add(record.xid());
     }
 
     /** Returns a number that is not below that of the versions that the transaction has written. */
     long versions() {
-        return steps.size() / 2;
+        return steps.size() / 3;
     }
 
     /**
      * Returns the origin of each version that the transaction has written: the place of the row before it, {@link #INSERTED} or {@link
      * #UNKNOWN}.
      *
+     * @param chains is told each step; null for one transaction
      * @param moves is told from which partition to which each row has moved
      */
-    NumberMap origins(List<UndoTable> tables, BiConsumer<UndoTable, UndoTable> moves) {
+    NumberMap origins(List<UndoTable> tables, @Nullable RowChains chains, BiConsumer<UndoTable, UndoTable> moves) {
         Map<Long, UndoTable> byFile = new HashMap<>();
         tables.stream().filter(UndoTable::isOfUser).forEach(table -> byFile.put(number(table.file()), table));
         Set<Long> doubtful = withDoubtfulMoves(byFile);
         NumberMap origins = new NumberMap(directory.resolve("origins"), versions());
-        // The insert of a move is the next one in the same partitioned table.
-        Map<Long, Deque<Move>> moving = new HashMap<>();
-        each(byFile, (table, from, to) -> {
-            if (to == TAKEN_BACK) {
-                origins.put(from, from);
-                return;
-            }
+        // The insert of a move is its transaction's next one in the same partitioned table.
+        Map<List<Long>, Deque<Move>> moving = new HashMap<>();
+        each(byFile, (table, from, to, xid) -> {
             long earlier = from == INSERTED ? INSERTED : origins.get(from);
             long origin = earlier == NumberMap.NONE ? from : earlier;
-            Deque<Move> open = moving.computeIfAbsent(table.tree().root(), any -> new ArrayDeque<>());
-            if (to == MOVED) {
-                open.push(new Move(table, origin));
-                return;
+            long marks = chains == null ? 0 : chains.leave(from, origin, xid);
+            List<Long> tree = List.of(table.tree().root(), xid);
+            if (to == TAKEN_BACK) {
+                origins.put(from, from);
+            } else if (to == MOVED) {
+                moving.computeIfAbsent(tree, any -> new ArrayDeque<>()).push(new Move(table, origin, marks));
+            } else if (to == DELETED) {
+                requireNonNull(chains).deleted(marks);
+            } else {
+                Move move = from == INSERTED && moving.containsKey(tree) ? moving.get(tree).poll() : null;
+                if (move != null) {
+                    moves.accept(move.from(), table);
+                }
+                origins.put(to, from == INSERTED && doubtful.contains(table.tree().root()) ? UNKNOWN : move == null ? origin : move.origin());
+                if (chains != null) {
+                    chains.write(to, move == null ? marks : move.marks());
+                }
             }
-            if (from == INSERTED && !open.isEmpty()) {
-                Move move = open.pop();
-                moves.accept(move.from(), table);
-                origin = move.origin();
-            }
-            origins.put(to, from == INSERTED && doubtful.contains(table.tree().root()) ? UNKNOWN : origin);
         });
         return origins;
     }
 
-    private record Move(UndoTable from, long origin) {}
+    private record Move(UndoTable from, long origin, long marks) {}
 
     /** Returns the partitioned tables in which a trigger may have come between the delete and the insert of a move. */
     private Set<Long> withDoubtfulMoves(Map<Long, UndoTable> byFile) {
         Map<Long, Long> surplus = new HashMap<>();
         Set<Long> doubtful = new HashSet<>();
-        each(byFile, (table, from, to) -> {
+        each(byFile, (table, from, to, xid) -> {
             if (table.tree().hasInsertTrigger() && (from == INSERTED || to == MOVED)) {
                 surplus.merge(table.tree().root(), to == MOVED ? -1L : 1L, Long::sum);
                 if (to == MOVED) {
@@ -160,7 +186,7 @@ public final class RowTrail implements AutoCloseable {
     }
 
     private interface Step {
-        void take(UndoTable table, long from, long to);
+        void take(UndoTable table, long from, long to, long xid);
     }
 
     private void each(Map<Long, UndoTable> byFile, Step action) {
@@ -168,9 +194,10 @@ public final class RowTrail implements AutoCloseable {
             while (numbers.hasNext()) {
                 long from = numbers.nextLong();
                 long to = numbers.nextLong();
-                UndoTable table = byFile.get((from == INSERTED ? to : from) >> FILE_SHIFT);
+ long xid = numbers.nextLong();
+                UndoTable table = byFile.get(fileOf(from == INSERTED ? to : from));
                 if (table != null) {
-                    action.take(table, from, to);
+                    action.take(table, from, to, xid);
                 }
             }
             return byFile;

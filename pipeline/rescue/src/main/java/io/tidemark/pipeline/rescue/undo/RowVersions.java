@@ -8,23 +8,28 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The versions of rows in one table that a transaction has written and removed. Both scratch servers have replayed the same records
  * except for the commit, so each row lies at the same place in both, and has the same {@code xmin} and {@code xmax}. Only its
  * visibility differs. Nothing here depends on what {@code xmax} means, because it may stand for several transactions, or for a lock.
+ * For a period, {@link RowChains} names the places instead.
  */
 final class RowVersions {
     private static final int ROWS_AT_ONCE = 64;
+ private static final int PLACES_AT_ONCE = 10_000;
 
     private final UndoTable table;
     private final String written;
     private final UndoScript script;
     private final RowTrail trail;
     private final Taker taker;
+ private final @Nullable RowChains chains;
 
     /** The places of the older rows that somebody has locked or tried to remove, and that are still there after the commit. */
     private final NumberFile staying;
@@ -46,12 +51,12 @@ final class RowVersions {
     RowVersions(
             UndoTable table,
             LoggedTransaction transaction,
-            RowTrail trail,
-            UndoScript script,
+            RowTrail trail, @Nullable RowChains chains, UndoScript script,
             Taker taker,
             Path directory) {
         this.trail = trail;
         this.taker = taker;
+ this.chains = chains;
         this.table = table;
         this.written = "(t.xmin::text::int8 <@ " + transaction.xidRanges() + ")";
         this.script = script;
@@ -70,12 +75,15 @@ final class RowVersions {
         try (staying;
                 added;
                 allAfter) {
-            rowsAfter = count(session);
-            each(
-                    session,
-                    "SELECT t.ctid" + table.inPages() + " AND t.xmax <> '0' AND NOT " + written,
-                    row -> staying.add(place(row)));
-            each(session, versions() + " AND " + written, row -> write(UndoScript.Side.NEW, row, added));
+            if (chains == null) {
+                rowsAfter = count(session);
+                each(session, "SELECT t.ctid" + table.inPages() + " AND t.xmax <> '0' AND NOT " + written, row -> staying.add(place(row)));
+            }
+            each(session, versions() + " AND " + written, row -> {
+                if (chains == null || chains.isUndone(place(row))) {
+                    write(UndoScript.Side.NEW, row, added);
+                }
+            });
             if (table.key().isEmpty() && table.isOfUser()) {
                 each(
                         session,
@@ -88,6 +96,10 @@ final class RowVersions {
 
     /** Reads the server that has stopped before the commit, and passes on the old versions. */
     void readBefore(PostgresConnection session) {
+        if (chains != null) {
+            readPlaces(session, chains);
+            return;
+        }
         try (removed) {
             var unused = staying.read(places -> {
                 AtomicLong next = new AtomicLong(places.hasNext() ? places.nextLong() : -1);
@@ -109,9 +121,37 @@ final class RowVersions {
         }
     }
 
+    /** Both servers must have exactly the rows that the WAL has led to. */
+    private void readPlaces(PostgresConnection session, RowChains period) {
+        long file = trail.number(table.file());
+        NumberFile wanted = period.oldPlaces(file);
+        try (removed) {
+            var unused = wanted.read(places -> {
+                while (places.hasNext()) {
+                    StringJoiner some = new StringJoiner("\",\"", "'{\"", "\"}'");
+                    for (int i = 0; i < PLACES_AT_ONCE && places.hasNext(); i++) {
+                        some.add(RowTrail.ctid(places.nextLong()));
+                    }
+                    each(
+                            session,
+                            columns() + " FROM ONLY " + table.name() + " t WHERE t.ctid = ANY (" + some + "::tid[])",
+                            row -> write(UndoScript.Side.OLD, row, removed));
+                }
+                return wanted;
+            });
+        }
+        if (removed.size() != wanted.size() || added.size() != period.remaining(file)) {
+            throw Undo.refused("the rows of " + table.name()
+                    + " before and after the period are not those that its WAL shows. A transaction may have begun before the period; begin that earlier");
+        }
+    }
+
     private String versions() {
-        return "SELECT t.ctid, " + table.line() + (table.key().isEmpty() ? "" : ", " + table.identity())
-                + table.inPages();
+        return columns() + table.inPages();
+    }
+
+    private String columns() {
+        return "SELECT t.ctid, " + table.line() + (table.key().isEmpty() ? "" : ", " + table.identity());
     }
 
     private void write(UndoScript.Side side, QueryResult.Row row, NumberFile digests) {

@@ -10,10 +10,13 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.rescue.scratch.ExportFile;
+import io.tidemark.pipeline.rescue.scratch.EnumLabels;
+import io.tidemark.pipeline.rescue.scratch.ExportOutput;
 import io.tidemark.pipeline.rescue.scratch.RowSecurity;
 import io.tidemark.pipeline.rescue.scratch.ScratchPlace;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
+import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
+import io.tidemark.pipeline.rescue.scratch.StoredNames;
 import io.tidemark.pipeline.rescue.scratch.TableReader;
 import io.tidemark.pipeline.rescue.undo.LoggedTransaction.Pages;
 import io.tidemark.pipeline.search.names.WantedName;
@@ -25,13 +28,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the script that reverses one transaction. It reads a scratch server just after the commit, and then one just before it. They
+ * Makes the script that reverses one transaction, or those of a period. It reads a scratch server just after the last commit, and then one just before the first. They
  * need not run at the same time. One use. Blocks.
  */
 public final class Undo implements AutoCloseable {
@@ -47,19 +51,20 @@ public final class Undo implements AutoCloseable {
     private @Nullable UnseenChanges unseen;
     private @Nullable RowPairs pairs;
     private @Nullable UndoScript script;
-    private @Nullable Path partial;
+    private ExportOutput.@Nullable Draft draft;
+ private @Nullable RowChains chains;
+ private EnumLabels labels = new EnumLabels(List.of());
+ private Set<String> columns = Set.of();
     private String database = "";
 
-    /** What the script does about rows that later work has touched, unless its user says otherwise. */
-    public enum Conflicts {
-        REFUSE,
-        SKIP
-    }
-
-    /** @param tables only these are covered, with their partitions; empty for all */
-    public record Request(List<WantedName> tables, Conflicts conflicts, ExportFile file) {
+    /**
+     * @param tables only these are covered, with their partitions; empty for all
+     * @param columns only these are set back, in updated rows; empty for whole rows
+     */
+    public record Request(List<WantedName> tables, List<String> columns, ScriptFrame.Conflicts conflicts, ExportOutput output) {
         public Request {
             tables = List.copyOf(tables);
+            columns = List.copyOf(columns);
         }
     }
 
@@ -83,12 +88,14 @@ public final class Undo implements AutoCloseable {
             long saved, long created, List<Long> firstCreated, long changed, List<Long> firstChanged) {}
 
     /**
+     * @param file null for standard output
+     * @param xid for a period, that of the first transaction
+     * @param commit for a period, that of the last one
      * @param isEncrypted whether the script also sets {@code temp_file_limit}
      * @param otherTables those that the transaction has changed too, and that the request leaves out
      * @param forcedRowSecurity the tables that their owner can use in the script only with BYPASSRLS
      */
-    public record Written(
-            Path file,
+    public record Written(@Nullable Path file,
             String database,
             long xid,
             Lsn commit,
@@ -134,22 +141,37 @@ public final class Undo implements AutoCloseable {
             List<UndoTable> found =
                     tables(session, named).stream().filter(changes::isHeap).toList();
             server.requireFilesOf(session, oids(found));
+            labels = EnumLabels.of(session, oids(found));
+            columns = columns(session, found);
             return found;
         });
         UndoScript.Target target =
-                new UndoScript.Target(system, server.in(database, PostgresConnection::encoding), isEncrypted(tables));
+                new UndoScript.Target(system, server.in(database, PostgresConnection::encoding), isEncrypted(tables), labels);
         try {
+            LoggedTransaction.Period period = transaction.period();
+            chains = period == null ? null : new RowChains(period.staying(), trail.versions(), place.root());
             NumberMap origins = origins(server, tables);
-            partial = request.file().begin(place);
-            UndoScript opened = new UndoScript(partial, transaction.xid(), request, target, random);
+            draft = request.output().draft(place);
+            UndoScript opened = new UndoScript(draft.out(), transaction.words(), request, target, random);
             script = opened;
-            pairs = new RowPairs(opened, objects, transaction, trail, origins, place.root());
+            pairs = new RowPairs(opened, objects, transaction, trail, origins, chains, columns, place.root());
             tables.forEach(table ->
-                    versions.add(new RowVersions(table, transaction, trail, opened, this::take, place.root())));
+                    versions.add(new RowVersions(table, transaction, trail, chains, opened, this::take, place.root())));
             read(server, session -> versions.forEach(table -> table.readAfter(session)));
         } catch (IOException | UncheckedIOException e) {
-            throw request.file().notWritten(e);
+            throw request.output().notWritten(e);
         }
+    }
+
+    private Set<String> columns(PostgresConnection session, List<UndoTable> tables) {
+        Set<String> found = new TreeSet<>();
+        for (String typed : request.columns()) {
+            found.add(StoredNames.quotedSpellings(session, typed).stream()
+                    .filter(name -> tables.stream().anyMatch(table -> table.isOfUser() && table.columns().contains(name)))
+                    .findFirst()
+                    .orElseThrow(() -> new UsageError("--column: none of the tables to undo has a column '" + typed + "'")));
+        }
+        return found;
     }
 
     /** Follows the rows, also in the tables that the script leaves out. Fails if a row has moved between the two kinds. */
@@ -160,7 +182,7 @@ public final class Undo implements AutoCloseable {
         otherTables = logged.stream()
                 .filter(table -> table.isOfUser() && !oids.contains(table.oid()))
                 .toList();
-        return trail.origins(logged, (from, to) -> {
+        return trail.origins(logged, chains, (from, to) -> {
             if (oids.contains(from.oid()) != oids.contains(to.oid())) {
                 throw new RefusedForSafety(
                         ServerEncoding.shown("the transaction has moved rows between " + from.name() + " and "
@@ -189,7 +211,9 @@ public final class Undo implements AutoCloseable {
                 server.requireFilesOf(
                         session, oids(versions.stream().map(RowVersions::table).toList()));
                 requireSameDefinitions(session);
-                return FollowedKeys.from(session, otherTables);
+ // The undone work itself may have renamed a label.
+ awaitDone(session.query("BEGIN READ WRITE; " + labels.rename() + "COMMIT"));
+ return FollowedKeys.from(session, otherTables);
             });
             OldOrphans orphans = server.in(
                     database,
@@ -211,17 +235,20 @@ public final class Undo implements AutoCloseable {
             requireOnlyRows(changed);
             changed.forEach(RowVersions::requireDistinct);
             List<Table> counted = paired.counted();
+            if (counted.isEmpty() && !columns.isEmpty()) {
+                throw new RefusedForSafety(transaction.words() + " has updated none of these columns: there is nothing to undo");
+            }
             FollowedKeys.requireParents(cascades, counted);
             List<String> secured =
                     server.in(database, session -> RowSecurity.forcedWithRelated(session, oids(paired.tables())));
-            opened.finish(paired.tables(), paired.unpaired());
+            opened.finish(paired.tables(), paired.unpaired(), columns, chains == null || !columns.isEmpty() ? 0 : chains.lost());
             return new Written(
-                    request.file().path(),
+                    request.output().path(),
                     database,
                     transaction.xid(),
                     transaction.commit(),
                     counted,
-                    request.file().publish(requireNonNull(partial)),
+                    requireNonNull(draft).publish(),
                     isEncrypted(versions.stream().map(RowVersions::table).toList()),
                     objects.counted(),
                     otherTables.stream()
@@ -229,7 +256,7 @@ public final class Undo implements AutoCloseable {
                             .toList(),
                     secured);
         } catch (IOException | UncheckedIOException e) {
-            throw request.file().notWritten(e);
+            throw request.output().notWritten(e);
         }
     }
 
@@ -246,7 +273,7 @@ public final class Undo implements AutoCloseable {
                 requireNonNull(unseen).check(server, transaction.isComplete() ? otherTables : null);
         TableReader.read(server, database, session -> {
             check.accept(session);
-            awaitDone(session.query(UndoScript.SETTINGS));
+            awaitDone(session.query(ScriptFrame.SETTINGS));
             steps.accept(session);
         });
     }
@@ -284,7 +311,7 @@ public final class Undo implements AutoCloseable {
                 ? logged
                 : "SELECT oid, coalesce(first, 0) AS first, coalesce(last, 0) AS last FROM (SELECT DISTINCT unnest(ARRAY["
                         + named.stream().map(SqlText::literal).collect(Collectors.joining(", "))
-                        + ", 'pg_largeobject', 'pg_largeobject_metadata']::regclass[])::oid AS oid) named LEFT JOIN ("
+                        + (transaction.period() == null ? ", 'pg_largeobject', 'pg_largeobject_metadata'" : "") + "]::regclass[])::oid AS oid) named LEFT JOIN ("
                         + logged + ") logged USING (oid)";
         return UndoTable.read(session, relations).stream()
                 .map(table -> table.isOfUser() ? table.withKey(session) : table)
@@ -299,9 +326,10 @@ public final class Undo implements AutoCloseable {
                 UndoTable.read(session, relations).stream().collect(Collectors.toMap(UndoTable::oid, table -> table));
         for (RowVersions one : versions) {
             UndoTable was = before.get(one.table().oid());
-            if (was == null || !was.hasSameDefinition(one.table())) {
+            // Other work may have added a partition within a period.
+ if (was == null ? transaction.period() == null : !was.hasSameDefinition(one.table())) {
                 throw refused(
-                        "it has created, altered or truncated " + one.table().name());
+                        transaction.period() == null ? "it has created, altered or truncated " + one.table().name() : one.table().name() + " was altered, rewritten or truncated within the period");
             }
         }
     }
@@ -322,22 +350,20 @@ public final class Undo implements AutoCloseable {
             throw refused("it has changed large objects in place, such as " + overwritten.get(0) + rest);
         }
         if (ofUser.isEmpty()) {
-            throw new RefusedForSafety("transaction " + transaction.xid() + " has changed no rows"
-                    + (request.tables().isEmpty() ? "" : " of these tables") + ": there is nothing to undo");
+            throw new RefusedForSafety(transaction.words() + " has changed no rows" + (request.tables().isEmpty() ? "" : " of these tables") + ": there is nothing to undo");
         }
     }
 
     @Override
     public void close() {
-        try (objects) {
-            if (script != null) {
+        try (objects; RowChains unused = chains; ExportOutput.Draft unpublished = draft) { if (script != null) {
                 script.close();
             }
             if (pairs != null) {
                 pairs.close();
             }
         } catch (IOException | UncheckedIOException e) {
-            throw request.file().notWritten(e);
+            throw request.output().notWritten(e);
         }
     }
 }

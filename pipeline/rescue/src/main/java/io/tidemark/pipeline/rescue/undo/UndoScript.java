@@ -1,24 +1,21 @@
 package io.tidemark.pipeline.rescue.undo;
 
 import static io.tidemark.pipeline.postgres.SqlText.literal;
-import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.postgres.SqlText;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.repository.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.repository.stage.DigestStage;
 import io.tidemark.pipeline.rescue.scratch.EnforcedEncryption;
+import io.tidemark.pipeline.rescue.scratch.EnumLabels;
 import io.tidemark.pipeline.rescue.scratch.NotValidConstraints;
 import io.tidemark.pipeline.rescue.scratch.RowSecurity;
-import java.io.BufferedOutputStream;
+import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
+import io.tidemark.pipeline.rescue.scratch.TableKey;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -34,13 +31,6 @@ import org.jspecify.annotations.Nullable;
  * encoding of the database, so that no text is converted. Blocks.
  */
 final class UndoScript implements AutoCloseable {
-    /** Values are printed with these settings, and the script reads and compares them with the same. */
-    static final String SETTINGS = """
-            SET LOCAL search_path = pg_catalog, pg_temp; SET LOCAL datestyle = 'ISO, MDY'; SET LOCAL intervalstyle = postgres;
-            SET LOCAL timezone = UTC; SET LOCAL extra_float_digits = 3; SET LOCAL bytea_output = hex; SET LOCAL lc_monetary = 'C';
-            SET LOCAL array_nulls = on; SET LOCAL xmloption = content; SET LOCAL quote_all_identifiers = off;
-            """;
-
     private static final String ROWS = "-- ROWS\n";
     private static final String TABLES = "SELECT to_regclass(name) FROM pg_temp.undo_table";
     private static final List<String> FUNCTIONS =
@@ -65,38 +55,38 @@ final class UndoScript implements AutoCloseable {
      *
      * @param isEncrypted whether the script must keep rows out of unencrypted files
      */
-    record Target(SystemIdentifier system, ServerEncoding encoding, boolean isEncrypted) {}
+    record Target(SystemIdentifier system, ServerEncoding encoding, boolean isEncrypted, EnumLabels labels) {}
 
-    UndoScript(Path file, long xid, Undo.Request request, Target target, SecureRandom random) throws IOException {
-        StringBuilder functions = new StringBuilder();
+    /** @param work names what is undone, as {@link LoggedTransaction#words} does */
+    UndoScript(OutputStream out, String work, Undo.Request request, Target target, SecureRandom random) {
+        StringBuilder functions = new StringBuilder(ScriptFrame.functions());
         for (String name : FUNCTIONS) {
-            functions.append(resource(name)).append('\n');
+            functions.append('\n').append(ScriptFrame.resource(UndoScript.class, name));
         }
-        String steps = resource("undo.sql")
-                .replace("-- SETTINGS\n", SETTINGS)
+        String steps = ScriptFrame.resource(UndoScript.class, "undo.sql")
+                .replace("@WORK@", work)
+                .replace("@SUBJECT@", Character.toUpperCase(work.charAt(0)) + work.substring(1))
+                .replace("-- SKIP CONFLICTS\n", request.conflicts().variable())
+                .replace("-- UNFINISHED\n", ScriptFrame.UNFINISHED)
+                .replace("-- FINISHED\n", EnumLabels.BACK + ScriptFrame.FINISHED)
+                .replace("-- SETTINGS\n", ScriptFrame.SETTINGS)
                 .replace("-- ENFORCED ENCRYPTION\n", EnforcedEncryption.FOR_TRANSACTION)
                 .replace("-- FUNCTIONS\n\n", functions)
                 .replace("-- ROW SECURITY\n", RowSecurity.guard(TABLES))
-                .replace("-- CONSTRAINTS\n", NotValidConstraints.variables(TABLES, "false"))
-                .replace("@XID@", Long.toString(xid))
-                .replace("@SKIP@", request.conflicts() == Undo.Conflicts.SKIP ? "on" : "off")
-                .replace("@SCOPE@", request.tables().isEmpty() ? "" : " in these tables")
+                .replace("-- CONSTRAINTS\n", NotValidConstraints.variables("tidemark", TABLES, "false"))
+                .replace("@SCOPE@", !request.columns().isEmpty() ? " in these columns" : request.tables().isEmpty() ? "" : " in these tables")
                 .replace("@SYSTEM@", target.system().toString())
                 .replace("@ENCODING@", target.encoding().name())
                 .replace("@ENCRYPTED@", Boolean.toString(target.isEncrypted()));
         this.encoding = target.encoding();
         this.sha256 = DigestStage.newSha256();
-        this.end = steps.substring(steps.indexOf(ROWS) + ROWS.length());
+        this.end = target.labels().rename() + steps.substring(steps.indexOf(ROWS) + ROWS.length());
         random.nextBytes(salt);
-        this.out = new BufferedOutputStream(Files.newOutputStream(file));
+        this.out = out;
         write(steps.substring(0, steps.indexOf(ROWS)));
     }
 
-    private static String resource(String name) throws IOException {
-        try (InputStream in = requireNonNull(UndoScript.class.getResourceAsStream(name))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
+    
 
     /** Returns a digest that says nothing about the text, because its salt exists only in this process. */
     UUID digest(long number, String text) {
@@ -114,6 +104,11 @@ final class UndoScript implements AutoCloseable {
     void row(int table, Side side, UUID pair, @Nullable Integer partner, String line) {
         write(table + (side == Side.OLD ? "\tt\t" : "\tf\t") + pair + "\t" + (partner == null ? NULL : partner) + "\t"
                 + escaped(line) + "\n");
+    }
+
+    /** Notes that a transaction which stays has changed a row too. */
+    void shared(UUID pair) {
+        write("-4\t" + NULL + "\t" + pair + "\t" + NULL + "\t\n");
     }
 
     /** @param type 0 or less, as in {@code undo.sql} */
@@ -141,23 +136,27 @@ final class UndoScript implements AutoCloseable {
      *
      * @param tables in the order of their numbers
      * @param unpaired the roots of the tables whose rows without a pair form a group
+     * @param columns the only ones that are set back; empty for whole rows
+     * @param lost as {@link RowChains#lost} counts them
      */
-    void finish(List<UndoTable> tables, Set<Long> unpaired) throws IOException {
-        write("\\.\n\n");
+    void finish(List<UndoTable> tables, Set<Long> unpaired, Set<String> columns, long lost) {
+        write("\\.\n\n\\set undo_lost " + lost + "\n");
+        String only = columns.isEmpty()
+                ? "NULL"
+                : columns.stream().map(SqlText::literal).collect(Collectors.joining(", ", "ARRAY[", "]"));
         for (int i = 0; i < tables.size(); i++) {
             UndoTable table = tables.get(i);
             write("INSERT INTO pg_temp.undo_table VALUES (" + (i + 1) + ", "
                     + literal(table.name()) + ", " + literal(table.definition()) + ", "
                     + table.columns().size() + ", "
-                    + array(table, UndoTable.KeyColumn::name) + ", "
-                    + array(table, UndoTable.KeyColumn::equality) + ", "
-                    + (unpaired.contains(table.tree().root()) ? table.tree().root() : "NULL") + ");\n");
+                    + array(table, TableKey::name) + ", "
+                    + array(table, TableKey::equality) + ", "
+                    + (unpaired.contains(table.tree().root()) ? table.tree().root() : "NULL") + ", " + only + ");\n");
         }
         write(end);
-        out.flush();
     }
 
-    private static String array(UndoTable table, Function<UndoTable.KeyColumn, String> part) {
+    private static String array(UndoTable table, Function<TableKey, String> part) {
         return table.key().stream()
                 .map(part)
                 .map(SqlText::literal)
@@ -165,8 +164,6 @@ final class UndoScript implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        Arrays.fill(salt, (byte) 0);
-        out.close();
+    public void close() { Arrays.fill(salt, (byte) 0);
     }
 }

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.rescue.scratch.ScratchServer.value;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.rescue.scratch.TableKey;
 import io.tidemark.pipeline.rescue.undo.LoggedTransaction.Pages;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,7 +36,7 @@ record UndoTable(
         List<String> columns,
         List<Integer> objectColumns,
         String definition,
-        List<KeyColumn> key,
+        List<TableKey> key,
         Pages pages) {
     private static final long FIRST_OF_USERS = 16_384;
 
@@ -62,19 +63,7 @@ record UndoTable(
                 AND c.oid NOT IN ('pg_statistic'::regclass, 'pg_statistic_ext_data'::regclass)
             ORDER BY c.oid""";
 
-    /** A type of an extension has its operator in another schema. */
-    private static final String KEY = """
-            WITH chosen AS (
-                SELECT * FROM pg_index i WHERE indrelid = %d AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
-                    AND (SELECT amname FROM pg_class c JOIN pg_am a ON a.oid = c.relam WHERE c.oid = indexrelid) = 'btree'
-                    AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = indrelid AND attnum = ANY (indkey[0:indnkeyatts - 1])
-                        AND (NOT attnotnull OR attgenerated = 'v'))
-                ORDER BY indisprimary DESC, indexrelid LIMIT 1)
-            SELECT quote_ident(attname), format('OPERATOR(%%s.%%s)', oprnamespace::regnamespace, oprname)
-            FROM chosen, generate_series(0, indnkeyatts - 1) k, pg_attribute, pg_opclass, pg_amop, pg_operator o
-            WHERE attrelid = indrelid AND attnum = indkey[k] AND pg_opclass.oid = indclass[k] AND amopfamily = opcfamily
-                AND amoplefttype = opcintype AND amoprighttype = opcintype AND amopstrategy = 3 AND o.oid = amopopr
-            ORDER BY k""";
+    
 
     /**
      * The partitioned table within which its rows can move.
@@ -84,8 +73,7 @@ record UndoTable(
      */
     record Tree(long root, boolean hasInsertTrigger) {}
 
-    /** @param equality the operator that the key's index uses */
-    record KeyColumn(String name, String equality) {}
+    
 
     /**
      * Reads some tables, without their keys.
@@ -119,8 +107,7 @@ record UndoTable(
     }
 
     UndoTable withKey(PostgresConnection session) {
-        List<KeyColumn> found = awaitList(session.rows(String.format(Locale.ROOT, KEY, oid))
-                .map(row -> new KeyColumn(value(row, 0), value(row, 1))));
+        List<TableKey> found = TableKey.of(session, Long.toString(oid));
         return new UndoTable(
                 oid, name, kind, file, tree, isEncrypted, columns, objectColumns, definition, found, pages);
     }
@@ -148,7 +135,7 @@ record UndoTable(
 
     /** Returns the same for what tells a row from the others. */
     String identity() {
-        return key.isEmpty() ? line() : asText(key.stream().map(KeyColumn::name).toList());
+        return key.isEmpty() ? line() : asText(key.stream().map(TableKey::name).toList());
     }
 
     private static String asText(List<String> columns) {

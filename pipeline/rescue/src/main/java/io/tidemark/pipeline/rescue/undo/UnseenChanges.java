@@ -11,6 +11,7 @@ import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.rescue.scratch.ExtensionStorage;
 import io.tidemark.pipeline.rescue.scratch.RowProof;
 import io.tidemark.pipeline.rescue.scratch.ScratchServer;
+import io.tidemark.pipeline.rescue.scratch.ScriptFrame;
 import io.tidemark.pipeline.restore.holes.RowsOutOfReach;
 import java.util.HashMap;
 import java.util.List;
@@ -94,7 +95,7 @@ final class UnseenChanges {
             return new RowProof(session, database, counted);
         });
         return reader -> {
-            awaitDone(reader.query(UndoScript.SETTINGS));
+            awaitDone(reader.query(ScriptFrame.SETTINGS));
             read.forEach(table -> compare(reader, table));
             proof.require(reader);
         };

@@ -4,7 +4,7 @@ LANGUAGE plpgsql AS $$
 DECLARE
     refusing text;
 BEGIN
-    PERFORM pg_temp.undo_run(t.path, low, high);
+    PERFORM pg_temp.tidemark_run(t.path, low, high);
 EXCEPTION WHEN integrity_constraint_violation THEN
     GET STACKED DIAGNOSTICS refusing = CONSTRAINT_NAME;
     IF low = high THEN
@@ -39,7 +39,7 @@ BEGIN
         PERFORM pg_temp.undo_do(t, removing || quote_literal('u'));
         kinds := $sql$'d', 'u'$sql$;
     END;
-    PERFORM pg_temp.undo_define(format($sql$
+    PERFORM pg_temp.tidemark_define(format($sql$
         INSERT INTO %s %s OVERRIDING SYSTEM VALUE SELECT %s FROM %s s WHERE conflict IS NULL AND kind IN (%s) AND s.id BETWEEN $1 AND $2;
         SELECT 0::bigint$sql$, t.relation, '(' || nullif(pg_temp.undo_columns(t, '%s', ', ', 'inserted'), '') || ')',
         pg_temp.undo_columns(t, '(s.was).%s', ', ', 'inserted'), t.stage, kinds));

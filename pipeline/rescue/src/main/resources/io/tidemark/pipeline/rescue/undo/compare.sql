@@ -9,6 +9,9 @@ DECLARE
         FROM pg_temp.undo_column WHERE tab = t.tab AND is_added);
     widened constant text := CASE WHEN fillers IS NULL THEN '%s'
         ELSE 'left(%s, -1) || ' || CASE WHEN t.width > 0 THEN ''','' || ' ELSE '' END || 'substr(fillers, 2)' END;
+    has_other_key constant text := coalesce((
+        SELECT string_agg(format('NOT ((s.was).%s %s (s.known).%1$s)', name, equality), ' OR ')
+        FROM unnest(t.key_columns, t.key_operators) AS key (name, equality)), 'true');
 BEGIN
     EXECUTE format('CREATE TYPE %s_row AS (%s)', t.stage, pg_temp.undo_columns(t, '%s %s%s', ', '));
     EXECUTE format($sql$
@@ -37,9 +40,16 @@ BEGIN
                     FROM (SELECT * FROM pg_temp.undo_line WHERE is_old AND %2$s IN (tab, partner)) o
                         FULL JOIN (SELECT pair, line FROM pg_temp.undo_line WHERE tab = %2$s AND NOT is_old) n USING (pair)) paired
                 WHERE old COLLATE "C" IS DISTINCT FROM new OFFSET 0) filled OFFSET 0) s$sql$,
-        t.stage, t.tab, format(widened, 'old'), format(widened, 'new'), fillers, coalesce((
-            SELECT string_agg(format('NOT ((s.was).%s %s (s.known).%1$s)', name, equality), ' OR ')
-            FROM unnest(t.key_columns, t.key_operators) AS key (name, equality)), 'true')));
+        t.stage, t.tab, format(widened, 'old'), format(widened, 'new'), fillers, has_other_key));
+    IF t.only_columns IS NOT NULL THEN
+        PERFORM pg_temp.undo_do(t, format($sql$
+            DELETE FROM %1$s WHERE kind <> 'u';
+            UPDATE %1$s SET was = ROW(%2$s)::%1$s_row;
+            DELETE FROM %1$s WHERE was::text COLLATE "C" = known::text;
+            UPDATE %1$s s SET is_rekeyed = %3$s$sql$, t.stage, (
+                SELECT string_agg(CASE WHEN name = ANY (t.only_columns) THEN '(was).' ELSE '(known).' END || name, ', ' ORDER BY n)
+                FROM pg_temp.undo_column WHERE tab = t.tab), has_other_key));
+    END IF;
     PERFORM pg_temp.undo_analyze(t);
 END $$;
 
@@ -133,6 +143,7 @@ BEGIN
             USING HINT = 'Connect psql to the database that tidemark extract has named. If the table was renamed since, give it its old name.';
     END IF;
     EXECUTE format('LOCK TABLE ONLY %s IN ROW EXCLUSIVE MODE', t.relation);
+    PERFORM pg_temp.tidemark_require_uncompressed(t.relation);
     PERFORM pg_temp.undo_read_columns(t);
     IF pg_temp.undo_columns(t, '%s %s', ', ', 'old') <> t.definition THEN
         RAISE 'the columns of % have changed since the transaction; nothing was changed', t.name USING
@@ -162,6 +173,9 @@ BEGIN
             CREATE INDEX ON %1$s (old_place) WHERE old_place IS NOT NULL', t.stage);
         PERFORM pg_temp.undo_analyze(t);
         PERFORM pg_temp.undo_judge(t);
+        EXECUTE format($sql$
+            UPDATE %s SET conflict = 'a transaction that is left out has changed it too'
+            WHERE pair IN (SELECT pair FROM pg_temp.undo_line WHERE tab = -4)$sql$, t.stage);
     END LOOP;
     FOR t IN SELECT * FROM pg_temp.undo_table ORDER BY tab LOOP
         FOR source IN EXECUTE format($sql$
@@ -175,6 +189,6 @@ BEGIN
         generated := pg_temp.undo_columns(t, 'was.%s = (SELECT %4$s FROM (SELECT (s.was).*) r)', ', ', 'generated');
         CONTINUE WHEN generated = '';
         PERFORM pg_temp.undo_do(t, format($sql$UPDATE %s s SET %s WHERE kind <> 'i' AND conflict IS NULL AND (is_merged OR %L)$sql$,
-            t.stage, generated, EXISTS (SELECT FROM pg_temp.undo_column WHERE tab = t.tab AND is_added)));
+            t.stage, generated, EXISTS (SELECT FROM pg_temp.undo_column WHERE tab = t.tab AND (is_added OR is_open))));
     END LOOP;
 END $$;

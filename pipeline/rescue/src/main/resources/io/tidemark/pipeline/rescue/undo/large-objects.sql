@@ -14,7 +14,7 @@ CREATE FUNCTION pg_temp.undo_large_objects() RETURNS bigint LANGUAGE plpgsql AS 
 DECLARE
     r record;
 BEGIN
-    PERFORM lo_create(object) FROM pg_temp.undo_lost_object;
+    PERFORM pg_temp.tidemark_new_object(object) FROM pg_temp.undo_lost_object;
     PERFORM count(lo_put((p).object, (p).start, (p).data)::text)
         FROM (SELECT line::pg_temp.undo_page AS p FROM pg_temp.undo_line WHERE tab = -3 OFFSET 0) lines
         WHERE (p).object IN (SELECT object FROM pg_temp.undo_lost_object);

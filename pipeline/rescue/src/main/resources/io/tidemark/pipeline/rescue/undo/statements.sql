@@ -1,5 +1,5 @@
 -- The columns that the tables have now. A column that was added since has a filler: the value that older rows have got.
--- It is open if that value is not the same in all rows, so that it cannot be compared.
+-- It is open if that value is not the same in all rows, so that it cannot be compared. So is each column that --column leaves out.
 CREATE TEMP TABLE undo_column (
     tab integer, n bigint, name text, type text, collated text, is_always boolean, generation text,
     is_added boolean, is_open boolean, is_domain boolean, filler text) ON COMMIT DROP;
@@ -10,7 +10,9 @@ CREATE FUNCTION pg_temp.undo_read_columns(t pg_temp.undo_table) RETURNS void LAN
     SELECT t.tab, n, quote_ident(attname), format_type(atttypid, atttypmod),
         CASE WHEN attcollation <> 0 THEN ' COLLATE ' || attcollation::regcollation ELSE '' END, attidentity = 'a',
         CASE WHEN attgenerated <> '' THEN expression END,
-        n > t.width, n > t.width AND missing IS NULL AND expression IS NOT NULL, typtype = 'd',
+        n > t.width,
+        (n > t.width AND missing IS NULL AND expression IS NOT NULL)
+            OR (t.only_columns IS NOT NULL AND quote_ident(attname) <> ALL (t.only_columns || t.key_columns)), typtype = 'd',
         coalesce(missing, CASE WHEN attgenerated = '' THEN expression END, 'NULL')
     FROM (
         SELECT row_number() OVER (ORDER BY attnum) AS n, attname, atttypid, atttypmod, attcollation, attidentity, attgenerated, typtype,
@@ -54,26 +56,11 @@ CREATE FUNCTION pg_temp.undo_path(relation regclass) RETURNS text LANGUAGE sql A
     FROM pg_class, nullif(current_setting('tidemark.search_path'), '') own WHERE oid = relation
 $$;
 
--- Indexes, constraints and domains call the user's functions, which need the user's search path. Our own names must not depend on
--- that path. PostgreSQL resolves the names in BEGIN ATOMIC at once, so a statement is defined with our path, and run with theirs.
-CREATE FUNCTION pg_temp.undo_define(statement text) RETURNS void LANGUAGE plpgsql AS $$
-BEGIN
-    EXECUTE 'CREATE OR REPLACE FUNCTION pg_temp.undo_statement(bigint, bigint) RETURNS SETOF bigint BEGIN ATOMIC ' || statement || '; END';
-END $$;
-
--- Runs the statement that was defined last. The SET clause brings our path back at the end.
-CREATE FUNCTION pg_temp.undo_run(path text, low bigint, high bigint) RETURNS SETOF bigint
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM pg_catalog.set_config('search_path', path, true);
-    RETURN QUERY EXECUTE 'SELECT * FROM pg_temp.undo_statement($1, $2)' USING low, high;
-END $$;
-
 -- Runs a statement on a table or its values, which returns one number for each row.
 CREATE FUNCTION pg_temp.undo_query(t pg_temp.undo_table, statement text) RETURNS SETOF bigint LANGUAGE plpgsql AS $$
 BEGIN
-    PERFORM pg_temp.undo_define(statement);
-    RETURN QUERY SELECT * FROM pg_temp.undo_run(t.path, NULL, NULL);
+    PERFORM pg_temp.tidemark_define(statement);
+    RETURN QUERY SELECT * FROM pg_temp.tidemark_run(t.path, NULL, NULL);
 END $$;
 
 -- Does the same for a statement that returns nothing.

@@ -1,4 +1,4 @@
--- Reverses transaction @XID@, and keeps all later work. Tidemark has written this script. Run it with psql:
+-- Reverses @WORK@, and keeps all later work. Tidemark has written this script. Run it with psql:
 --
 --     psql -X -d DATABASE -f FILE                         changes nothing if there are conflicts, and names them
 --     psql -X -d DATABASE -f FILE -v skip_conflicts=on    leaves out the rows with conflicts
@@ -12,10 +12,7 @@
 \set ON_ERROR_ROLLBACK off
 \set QUIET on
 \encoding @ENCODING@
-\if :{?skip_conflicts}
-\else
-\set skip_conflicts @SKIP@
-\endif
+-- SKIP CONFLICTS
 \if :{?merge_columns}
 \else
 \set merge_columns off
@@ -26,6 +23,7 @@
 \set undo_system @SYSTEM@
 \endif
 BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;
+-- UNFINISHED
 SELECT pg_catalog.set_config('tidemark.search_path', setting, true) AS undo_path,
     pg_catalog.set_config('tidemark.path_source', source, true) AS undo_path_source
     FROM pg_catalog.pg_settings WHERE name OPERATOR(pg_catalog.=) 'search_path' \gset
@@ -59,12 +57,14 @@ SET LOCAL maintenance_work_mem = :'work_mem';
 \endif
 
 -- The tables. The rows that could not be paired form one group in all tables with the same unpaired_group.
--- The columns after that one are filled in below.
+-- If only_columns is not NULL, only these are set back, in updated rows. The columns after that one are filled in below.
 CREATE TEMP TABLE undo_table (
     tab integer, name text, definition text, width integer, key_columns text[], key_operators text[], unpaired_group oid,
+    only_columns text[],
     relation regclass, stage text, identity text, path text, has_conflicts boolean) ON COMMIT DROP;
 -- The versions of rows that the transaction has removed (is_old) and written. Two versions of one row have the same pair.
--- If the row has moved to another partition, its old version names that table as partner. Large objects have a tab below 0.
+-- If the row has moved to another partition, its old version names that table as partner. Large objects have the tabs -1 to -3.
+-- Tab -4 names the pairs that a transaction which is left out has changed too.
 -- Tab 0 has the foreign keys of that time, each followed by the values that referred to nothing even then.
 CREATE TEMP TABLE undo_line (tab integer, is_old boolean, pair uuid, partner integer, line text) ON COMMIT DROP;
 COPY pg_temp.undo_line FROM stdin;
@@ -99,19 +99,23 @@ END $$;
 -- CONSTRAINTS
 :tidemark_drop
 DO $$ BEGIN PERFORM pg_temp.undo_compare(); END $$;
-SELECT sum(open) = 0 AND NOT EXISTS (SELECT FROM pg_temp.undo_lost_object) AS undo_is_done
+SELECT sum(open) + :undo_lost = 0 AND NOT EXISTS (SELECT FROM pg_temp.undo_lost_object) AS undo_is_done
     FROM pg_temp.undo_table t, pg_temp.undo_counts(t) \gset
 \if :undo_is_done
-\echo 'The rows are already as they were before transaction @XID@. Nothing was changed.'
+\echo 'The rows are already as they were before @WORK@. Nothing was changed.'
 ROLLBACK;
 \else
 DO $$ BEGIN PERFORM pg_temp.undo_all(); END $$;
-SELECT sum(conflicts) AS undo_conflicts, sum(conflicts) > 0 AS undo_has_conflicts, sum(merged) AS undo_merged,
-    sum(mergeable) AS undo_mergeable, sum(mergeable) > 0 AS undo_can_merge, sum(left_wrong) AS undo_left, sum(left_wrong) > 0 AS undo_is_partial
+SELECT sum(conflicts) + :undo_lost AS undo_conflicts, sum(conflicts) + :undo_lost > 0 AS undo_has_conflicts, sum(merged) AS undo_merged,
+    sum(mergeable) AS undo_mergeable, sum(mergeable) > 0 AS undo_can_merge, sum(left_wrong) + :undo_lost AS undo_left,
+    sum(left_wrong) + :undo_lost > 0 AS undo_is_partial, :undo_lost > 0 AS undo_has_lost
     FROM pg_temp.undo_table t, pg_temp.undo_counts(t) \gset
 \if :undo_has_conflicts
 \echo 'Rows with conflicts:' :undo_conflicts '(up to 1000 of each table are shown)'
 SELECT t.name AS "table", c.* FROM pg_temp.undo_table t, pg_temp.undo_conflicts(t) c;
+\if :undo_has_lost
+\echo :undo_lost 'of them were inserted by a transaction that is left out, and deleted within the period. This script does not have them.'
+\endif
 \if :undo_can_merge
 \echo 'psql -v merge_columns=on would merge' :undo_mergeable 'of them, in which later work has changed only other columns.'
 \echo 'Check first that this work has not used the wrong values.'
@@ -119,7 +123,7 @@ SELECT t.name AS "table", c.* FROM pg_temp.undo_table t, pg_temp.undo_conflicts(
 \if :skip_conflicts
 \else
 DO $$ BEGIN
-    RAISE 'later work is in conflict with undoing transaction @XID@; nothing was changed'
+    RAISE 'later work is in conflict with undoing @WORK@; nothing was changed'
         USING HINT = 'Correct these rows and run the script again, or leave them out: psql -v skip_conflicts=on';
 END $$;
 \endif
@@ -131,6 +135,7 @@ SELECT t.name AS "table", inserted, set_back, deleted, left_wrong AS left_out FR
 -- The session may go on, and run the script again.
 DISCARD TEMP;
 :tidemark_add
+-- FINISHED
 COMMIT;
 \if :undo_has_objects
 \echo 'Large objects that are back:' :undo_objects
@@ -142,8 +147,8 @@ COMMIT;
 \echo 'Merged rows:' :undo_merged
 \endif
 \if :undo_is_partial
-\echo 'Transaction @XID@ was NOT undone completely. Rows that were left out:' :undo_left
+\echo '@SUBJECT@ was NOT undone completely. Rows that were left out:' :undo_left
 \else
-\echo 'Transaction @XID@ is undone@SCOPE@.'
+\echo '@SUBJECT@ is undone@SCOPE@.'
 \endif
 \endif

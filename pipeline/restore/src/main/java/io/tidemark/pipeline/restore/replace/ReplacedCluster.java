@@ -122,8 +122,12 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
         return moves;
     }
 
-    /** Returns what the plan says about the old cluster. */
-    public List<String> notes(Destination destination, DirectoryState start, Path root, RestoreCommandLine command)
+    /**
+     * Returns what the plan says about the old cluster.
+     *
+     * @param configuration the kept files that have a note of their own
+     */
+    public List<String> notes(Destination destination, DirectoryState start, Path root, RestoreCommandLine command, Set<FilePath> configuration)
             throws IOException {
         List<String> notes = new ArrayList<>();
         boolean overCluster = start == DirectoryState.STOPPED_CLUSTER;
@@ -174,8 +178,10 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
         later.missing()
                 .forEach(directory -> notes.add("the restore makes the directory '" + directory
                         + "' for a tablespace that is newer than the backup"));
-        if (!files.staying().isEmpty()) {
-            notes.add("these are not from the backup, and stay as they are: " + names(files.staying()));
+        Set<FilePath> staying = new TreeSet<>(files.staying());
+        staying.removeAll(configuration);
+        if (!staying.isEmpty()) {
+            notes.add("these are not from the backup, and stay as they are: " + names(staying));
         }
         if (!files.links().isEmpty()) {
             notes.add("these links are made again: " + names(files.links().keySet()));

@@ -44,7 +44,7 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
             "vchord",
             "vectors",
             "anon",
-            "pgaudit",
+            "pgaudit", "pg_stat_statements",
             "set_user",
             "auth_delay",
             "credcheck",

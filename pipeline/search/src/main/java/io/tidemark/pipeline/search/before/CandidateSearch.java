@@ -88,7 +88,7 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                         : "no table of that name is known. A name without a schema refers to schema public; `tidemark wal find --biggest` shows the tables that large transactions changed");
     }
 
-    private static RemovedObjects removed(CommittedRows commit, RemovedObject.How how, RowChange.Kind kind) {
+    static RemovedObjects removed(CommittedRows commit, RemovedObject.How how, RowChange.Kind kind) {
         List<TableRows> all = Stream.concat(commit.tables().stream(), commit.unsure().stream())
                 .toList();
         TableNames.Table first = all.get(0).table();

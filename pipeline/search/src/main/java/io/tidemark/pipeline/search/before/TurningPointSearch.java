@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.hint.ShownCommand;
+import io.tidemark.pipeline.postgres.wal.RowChange;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -26,6 +27,7 @@ import io.tidemark.pipeline.runtime.server.ServerAnswer;
 import io.tidemark.pipeline.search.find.ArchivedPath;
 import io.tidemark.pipeline.search.find.SearchEnd;
 import io.tidemark.pipeline.search.names.DropSearch;
+import io.tidemark.pipeline.search.names.RemovedObject;
 import io.tidemark.pipeline.search.names.RemovedObjects;
 import io.tidemark.pipeline.search.rows.RowSearch;
 import java.time.Instant;
@@ -108,6 +110,18 @@ public final class TurningPointSearch {
             }
             return earlier;
         }
+    }
+
+    /** Finds the transactions of a period, in the first of the systems. Fails with {@link StatementAbsent} if there are none. */
+    public static UndonePeriod.Found find(
+            Repository repository, List<SystemIdentifier> systems, Along asked, UndonePeriod period, Scheduler cpu) {
+        TurningPointSearch search = in(repository, systems.isEmpty() ? null : systems.get(0), asked, cpu);
+        return period.find(
+                search.log,
+                search.path,
+                search.rows,
+                first -> search.withLaterCommits(
+                        CandidateSearch.removed(first, RemovedObject.How.ROWS_UPDATED, RowChange.Kind.UPDATED), first.lsn(), List.of()));
     }
 
     /**

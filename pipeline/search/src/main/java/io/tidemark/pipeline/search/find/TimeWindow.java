@@ -55,7 +55,7 @@ public record TimeWindow(Instant from, Instant to) {
     }
 
     /** Returns the end of the first segment in which a transaction ended after the period. */
-    Lsn end(ArchivedLog log, ArchivedPath path) {
+    public Lsn end(ArchivedLog log, ArchivedPath path) {
         return to.equals(Instant.MAX)
                 ? LogSpan.END
                 : awaitOptional(log.forwards(

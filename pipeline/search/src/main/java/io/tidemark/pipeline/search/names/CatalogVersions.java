@@ -275,6 +275,15 @@ final class CatalogVersions {
         return null;
     }
 
+    /** Returns the table that has given its file to a copy, as it was with that file; null if it is not known. */
+    @Nullable
+    Version beforeRewrite(Id file, Version copy) {
+        return files.getOrDefault(file, List.of()).stream()
+                .filter(one -> one.row().oid() == copy.table())
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
     /** Returns the relation that has a file of this number in another database; null if there is none. A database gets the files of its template. */
     @Nullable
     Version ownerInTemplate(long file) {

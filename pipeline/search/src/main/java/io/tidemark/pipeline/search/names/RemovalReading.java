@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.search.names;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts.Removal;
@@ -39,7 +40,7 @@ final class RemovalReading {
         removal.dropped().forEach(this::dropped);
         for (Truncations.Truncation one : truncations) {
             Optional.ofNullable(names.at(key(one.table()), one.at()))
-                    .ifPresent(then -> objects.add(object(How.TRUNCATED, then)));
+                    .ifPresent(then -> add(How.TRUNCATED, then, one.at()));
         }
         // If all files are known, the unnamed relations were temporary ones, whose files are not in the log. Nobody
         // needs them.
@@ -64,17 +65,16 @@ final class RemovalReading {
         } else if (known.relation().rewrites() == 0
                 && !names.isMadeBy(key(oid), removal.xid())
                 && !known.relation().kind().isPart()) {
-            objects.add(object(How.DROPPED, known));
+            add(How.DROPPED, known, removal.lsn().plus(-1));
         }
     }
 
-    private RemovedObject object(How how, Version known) {
-        return new RemovedObject(
-                how,
-                known.row().oid(),
-                known.relation().kind(),
-                names.schema(removal.database(), known.relation().schema(), removal.lsn()),
-                known.row().name(),
-                known.relation().schema());
+    /** The transaction may have renamed the schema, before or after the statement. The object then has both names. */
+    private void add(How how, Version known, Lsn at) {
+        long schema = known.relation().schema();
+        for (Lsn when : List.of(at, removal.lsn())) {
+            objects.add(new RemovedObject(
+                    how, known.row().oid(), known.relation().kind(), names.schema(removal.database(), schema, when), known.row().name(), schema));
+        }
     }
 }

@@ -59,45 +59,42 @@ final class Truncations {
             Set<Long> dropped = new HashSet<>(removal.dropped());
             List<Truncation> found = new ArrayList<>();
             for (long file : removal.files()) {
-                Version owner = names.ownerOf(new Id(removal.database(), file), removal.lsn());
+                Id id = new Id(removal.database(), file);
+                Version last = names.ownerOf(id, removal.lsn());
+                boolean isRewritten = last != null && last.relation().rewrites() != 0;
+                Version owner = last == null ? null : isRewritten ? names.beforeRewrite(id, last) : last;
                 owner = owner == null ? names.ownerInTemplate(file) : owner;
-                if (owner != null
-                        && owner.row().oid() >= BackupNames.FIRST_OF_USERS
-                        && owner.relation().rewrites() == 0
-                        && owner.relation().kind() == RelationKind.TABLE) {
-                    add(removal, dropped, owner, found);
+                if (owner != null && owner.row().oid() >= BackupNames.FIRST_OF_USERS && owner.relation().kind() == RelationKind.TABLE) {
+                    Version next = names.successor(removal.database(), owner, removal.lsn());
+                    if (next != null) {
+                        // A rewrite gives the table the file of its copy, which has the copy's OID as its number. SET TABLESPACE makes no copy.
+                        boolean keepsRows = isRewritten
+                                || dropped.contains(next.relation().file())
+                                || next.relation().tablespace() != owner.relation().tablespace();
+                        found.addAll(keepsRows ? inPlace(removal, next) : withNewFile(removal, next));
+                    } else if (!isRewritten && !dropped.contains(owner.row().oid())) {
+                        found.add(new Truncation(owner.row().oid(), removal.lsn()));
+                    }
                 }
             }
             return found;
         });
     }
 
-    private void add(Removal removal, Set<Long> dropped, Version owner, List<Truncation> found) {
-        long table = owner.row().oid();
-        Version next = names.successor(removal.database(), owner, removal.lsn());
-        if (next == null) {
-            if (!dropped.contains(table)) {
-                found.add(new Truncation(table, removal.lsn()));
-            }
-            return;
+    /** A second TRUNCATE matters only if it calls the table by another name. */
+    private List<Truncation> withNewFile(Removal removal, Version next) {
+        List<Truncation> found = new ArrayList<>(List.of(new Truncation(next.row().oid(), next.lsn())));
+        if (names.names(new Key(NamingCatalog.RELATION, removal.database(), next.row().oid())).stream()
+                .anyMatch(name -> name.lsn().isAfter(next.lsn()) && name.lsn().isBefore(removal.lsn()))) {
+            found.addAll(inPlace(removal, next));
         }
-        // A rewrite gives the table the file of its copy, which has the copy's OID as its number. SET TABLESPACE makes no copy.
-        boolean keepsRows = next.relation().tablespace() != owner.relation().tablespace()
-                || dropped.contains(next.relation().file());
-        if (!keepsRows) {
-            found.add(new Truncation(table, next.lsn()));
-        }
-        boolean isRenamed = names.names(new Key(NamingCatalog.RELATION, removal.database(), table)).stream()
-                .anyMatch(name -> name.lsn().isAfter(next.lsn()) && name.lsn().isBefore(removal.lsn()));
-        if (keepsRows || isRenamed) {
-            inPlace(removal, next).forEach(at -> found.add(new Truncation(table, at)));
-        }
+        return found;
     }
 
     /** The transaction holds the table's lock, so nobody else can empty its new file before the commit. */
-    private List<Lsn> inPlace(Removal removal, Version withFile) {
+    private List<Truncation> inPlace(Removal removal, Version withFile) {
         Length emptied = new Length(removal.database(), withFile.relation().file(), 0);
-        List<Lsn> found = new ArrayList<>();
+        List<Truncation> found = new ArrayList<>();
         awaitEach(
                 log.forwards(
                         LogSpan.between(way, withFile.lsn(), removal.lsn().plus(1), log.segmentSize()),
@@ -105,7 +102,7 @@ final class Truncations {
                 segment -> awaitDone(log.records(segment.segment(), record -> {
                     if (record.start().lsn().isBefore(removal.lsn())
                             && Length.truncatedBy(record).filter(emptied::equals).isPresent()) {
-                        found.add(record.start().lsn());
+                        found.add(new Truncation(withFile.row().oid(), record.start().lsn()));
                     }
                 })));
         return found;

@@ -33,6 +33,14 @@ public final class FixedFiles {
         add(
                 root.resolve("global/" + NamingCatalog.MAP),
                 map.putInt(0x592717).putInt(1).putInt(1262).putInt(1262).array());
+        // A recorded pg_database names the two templates, which were not recorded.
+        if (Files.exists(root.resolve("global/1262")) && Files.exists(root.resolve("base/5/PG_VERSION"))) {
+            for (String template : List.of("base/1", "base/4")) {
+                Path directory = Files.createDirectories(root.resolve(template));
+                add(directory.resolve("PG_VERSION"), Files.readAllBytes(root.resolve("PG_VERSION")));
+                add(directory.resolve(NamingCatalog.MAP), map.putInt(8, 1259).putInt(12, 1259).array());
+            }
+        }
         try (Stream<Path> all = Files.walk(root)) {
             for (Path file :
                     all.filter(path -> path.endsWith(NamingCatalog.MAP)).toList()) {

@@ -1,0 +1,105 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.base.event.Plural;
+import io.tidemark.pipeline.base.failure.UsageError;
+import io.tidemark.pipeline.cli.command.CommandContext;
+import io.tidemark.pipeline.cli.console.Output;
+import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.cli.text.TextTable;
+import io.tidemark.pipeline.repository.catalog.text.TargetTime;
+import io.tidemark.pipeline.repository.json.Json;
+import io.tidemark.pipeline.restore.RestoreSources;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.start.ServerProcess;
+import io.tidemark.pipeline.restore.time.TimeReader;
+import io.tidemark.pipeline.search.before.UndonePeriod;
+import io.tidemark.pipeline.search.before.UndoneStatement;
+import io.tidemark.pipeline.search.find.TimeWindow;
+import io.tidemark.pipeline.search.names.WantedName;
+import io.tidemark.pipeline.search.rows.TableRows;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options with which {@code extract --undo} takes a period, and the list of its transactions. */
+final class PeriodOptions {
+
+    @Option(names = "--from", paramLabel = "T", description = "With --undo and --table: reverse all transactions on these tables that were committed from this time on.")
+    @Nullable
+    String from;
+
+    @Option(names = "--to", paramLabel = "T", description = "The end of that period.")
+    @Nullable
+    String to;
+
+    @Option(names = "--leave-out", paramLabel = "XID", split = ",", description = "Transactions of the period that stay; may be repeated.")
+    List<String> leftOut = List.of();
+
+    /** A transaction of the period, as {@code --json} prints it. */
+    record Listed(long xid, Instant time, Lsn lsn, List<TableRows.Shown> tables, boolean undone, @Json.Hidden String what) {}
+
+    boolean isAsked() {
+        return from != null || to != null || !leftOut.isEmpty();
+    }
+
+    UndonePeriod.Found find(
+            CommandContext context, ScratchOptions asked, UndoOptions.Wanted wanted, RestoreSources sources, RestoreRequest request) {
+        if (from == null || to == null || wanted.tables().isEmpty()) {
+            throw new UsageError(
+                    "the undo of a period needs --from, --to and --table", "for example --undo --table shop.orders --from 02:00 --to 02:10");
+        }
+        if (asked.target.before != null || asked.target.latest || !(request.goal().target() instanceof RecoveryTarget.Latest)) {
+            throw new UsageError("a period has no other target", "give either --from and --to, or --before or --xid");
+        }
+        TimeReader times = ScratchOptions.times(context);
+        Instant begin = times.read(from);
+        Instant end = times.read(to);
+        if (end.isBefore(begin)) {
+            throw new UsageError("--to " + TargetTime.print(end, ZoneId.systemDefault()) + " is before --from "
+                    + TargetTime.print(begin, ZoneId.systemDefault()));
+        }
+        ServerProcess.requireUnprivileged();
+        String database = wanted.databases().stream().findFirst().orElse(null);
+        return sources.period(
+                request,
+                new UndonePeriod(
+                        wanted.tables().stream().map(table -> new WantedName(table.what(), database, table.schema(), table.name())).toList(),
+                        new TimeWindow(begin, end),
+                        xids()),
+                UndoneStatement.Reach.SERVER);
+    }
+
+    /** The WAL has an ID without its epoch. */
+    private Set<Long> xids() {
+        return leftOut.stream()
+                .map(text -> OptionText.parsed("--leave-out", text, xid -> Long.parseUnsignedLong(xid.strip()) & 0xFFFF_FFFFL))
+                .collect(Collectors.toSet());
+    }
+
+    List<Listed> listed(UndonePeriod.Found found) {
+        Set<Long> staying = xids();
+        return found.listed().stream()
+                .map(one -> new Listed(
+                        one.xid(),
+                        one.time(),
+                        one.lsn(),
+                        one.tables().stream().map(TableRows::shown).toList(),
+                        !staying.contains(one.xid()),
+                        one.tables().stream().map(rows -> rows.table() + ": " + TableRows.counts(rows::of)).collect(Collectors.joining("; "))))
+                .toList();
+    }
+
+    static void print(List<Listed> listed, Output out) {
+        TextTable table = new TextTable("time", "xid", "", "what");
+        listed.forEach(one -> table.row(
+                TargetTime.print(one.time(), ZoneId.systemDefault()), Long.toString(one.xid()), one.undone() ? "undo" : "stays", one.what()));
+        table.print(out);
+        out.println(Plural.of(listed.stream().filter(Listed::undone).count(), "transaction") + " to undo. --leave-out XID,XID keeps single ones.");
+    }
+}
