@@ -86,6 +86,7 @@ nav:
       - Extract a schema: recover/schema.md
       - Extract a database: recover/database.md
       - recover/undo.md
+      - recover/migration.md
       - Copies and standbys: recover/copies.md
       - Restore with pg_tde: recover/pg_tde-restores.md
       - recover/disaster-recovery.md

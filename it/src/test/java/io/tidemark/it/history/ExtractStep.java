@@ -33,7 +33,10 @@ final class ExtractStep {
     static void run(History history, Target target, List<String> options) throws IOException {
         // A rescue of an empty table is refused.
         List<String> tables = new TreeMap<>(target.expected().get(0).contents().tables())
-                .entrySet().stream().filter(table -> !table.getValue().isEmpty()).map(Map.Entry::getKey).toList();
+                .entrySet().stream()
+                        .filter(table -> !table.getValue().isEmpty())
+                        .map(Map.Entry::getKey)
+                        .toList();
         if (tables.isEmpty() || target.expected().size() > 1) {
             return;
         }
@@ -61,9 +64,9 @@ final class ExtractStep {
         Backups.online(history);
         String table = history.production().newName("fresh");
         Map<Integer, String> rows = Map.of();
- String since = "";
- for (int size : List.of(3, 40)) {
- since = Cluster.text(history.production().session(), "SELECT clock_timestamp()");
+        String since = "";
+        for (int size : List.of(3, 40)) {
+            since = Cluster.text(history.production().session(), "SELECT clock_timestamp()");
             Writes.create(history, table, "");
             Writes.transaction(history, table, size);
             history.archiveEverything();
@@ -75,7 +78,10 @@ final class ExtractStep {
                 "--table",
                 table,
                 "--before",
-                "drop table " + table, "--since", since, "--system-identifier",
+                "drop table " + table,
+                "--since",
+                since,
+                "--system-identifier",
                 history.era().system(),
                 "--timeline",
                 Long.toString(CommitLedger.timeline(history.production().session())),

@@ -178,7 +178,7 @@ final class StrayFillingTest {
 
         other.server().stop();
         cluster.run("backup", "--from-directory=" + other.data());
-        assertThat(cluster.fails(8, "restore", "--delta", "--to=" + other.data()))
+        assertThat(cluster.fails(8, "restore", "--delta", "--as-copy", "--to=" + other.data()))
                 .contains("--remove-stray");
         other.filling("--remove-stray");
         assertThat(other.own("")).doesNotExist();

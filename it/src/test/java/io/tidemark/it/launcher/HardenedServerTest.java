@@ -49,7 +49,8 @@ final class HardenedServerTest {
                     box: { file: "%1$s/box.key" }
                   recipients: [ { provider: box } ]
                 """.formatted(home));
-        assertDone(tidemark("restore", "--to", home + "/data", "--immediate", "--as-copy").run());
+        assertDone(tidemark("restore", "--to", home + "/data", "--immediate", "--as-copy")
+                .run());
         assertDone(Launch.of(frozen.resolve("fill-in"), home + "/data").run());
         assertDone(tidemark("archive-get", SEGMENT, segment()).run());
     }

@@ -93,7 +93,8 @@ final class DrawnLoadTest {
             case TRUNCATE -> truncate();
             case TRUNCATE_TO_CSV -> truncateToCsv();
             case DROP_TABLE -> dropTable(schema.item);
-            case DROP_PARTITION -> dropTable(schema.shape == DrawnSchema.Shape.PARTITIONED ? schema.name + ".first" : schema.item);
+            case DROP_PARTITION ->
+                dropTable(schema.shape == DrawnSchema.Shape.PARTITIONED ? schema.name + ".first" : schema.item);
             case DROP_SCHEMA -> dropSchema();
             case DROP_COLUMN -> dropColumn();
             case MIGRATION -> migration();
@@ -135,13 +136,16 @@ final class DrawnLoadTest {
 
     private void truncateToCsv() throws SQLException {
         if (schema.hasTrigger || schema.hasOldRows || schema.shape == DrawnSchema.Shape.INHERITED) {
-            inBoth("DROP TABLE IF EXISTS @.third; DROP TRIGGER IF EXISTS touch ON @.item; ALTER TABLE @.item DROP CONSTRAINT IF EXISTS priced,"
-                    + " DROP CONSTRAINT IF EXISTS named");
+            inBoth(
+                    "DROP TABLE IF EXISTS @.third; DROP TRIGGER IF EXISTS touch ON @.item; ALTER TABLE @.item DROP CONSTRAINT IF EXISTS priced,"
+                            + " DROP CONSTRAINT IF EXISTS named");
         }
         run(live, "TRUNCATE " + schema.item);
         inBoth("ALTER TABLE @.item RENAME name TO old; DROP VIEW @.cheap; DROP PUBLICATION IF EXISTS changes;"
                 + " ALTER TABLE @.item ADD name text; UPDATE @.item SET name = old; ALTER TABLE @.item DROP old");
-        String commands = UndoBench.commands(bench.rescue(0, "--table=" + schema.item, before("truncate"), "--out=" + seed + ".csv").output());
+        String commands = UndoBench.commands(
+                bench.rescue(0, "--table=" + schema.item, before("truncate"), "--out=" + seed + ".csv")
+                        .output());
         requireTwin(commands);
         requireRefusal(commands);
     }
@@ -158,10 +162,13 @@ final class DrawnLoadTest {
 
     private void dropSchema() throws SQLException {
         run(live, "DROP SCHEMA " + schema.name + " CASCADE");
-        String commands = UndoBench.commands(bench.rescue(0, "--before=drop schema live." + schema.name, "--out=" + seed + ".dump").output());
+        String commands = UndoBench.commands(
+                bench.rescue(0, "--before=drop schema live." + schema.name, "--out=" + seed + ".dump")
+                        .output());
         requireTwin(commands);
         requireRefusal(commands);
-        assertThat(Cluster.texts(live, "SELECT rolname FROM pg_roles WHERE rolsuper")).hasSize(1);
+        assertThat(Cluster.texts(live, "SELECT rolname FROM pg_roles WHERE rolsuper"))
+                .hasSize(1);
     }
 
     private void dropColumn() throws SQLException {
@@ -171,11 +178,17 @@ final class DrawnLoadTest {
         run(live, "ALTER TABLE " + schema.item + " DROP note");
         inBoth(schema.insert());
         Programs.Outcome report = bench.rescue(
-                0, "--table=" + schema.item, before("alter table") + " drop column note", "--load-as=item_before", "--out=" + seed + ".sql");
+                0,
+                "--table=" + schema.item,
+                before("alter table") + " drop column note",
+                "--load-as=item_before",
+                "--out=" + seed + ".sql");
         bench.load(report);
 
-        assertThat(UndoBench.rows(live, "(SELECT id, part, name, note FROM " + schema.item + "_before)")).isEqualTo(old);
-        assertThat(Cluster.text(live, "SELECT has_table_privilege('web', '" + schema.item + "_before', 'SELECT')")).isEqualTo("f");
+        assertThat(UndoBench.rows(live, "(SELECT id, part, name, note FROM " + schema.item + "_before)"))
+                .isEqualTo(old);
+        assertThat(Cluster.text(live, "SELECT has_table_privilege('web', '" + schema.item + "_before', 'SELECT')"))
+                .isEqualTo("f");
         if (schema.hasKey && schema.shape != DrawnSchema.Shape.INHERITED) {
             run(live, "DROP TABLE " + schema.item + "_before");
             requireTwin("true");
@@ -188,27 +201,39 @@ final class DrawnLoadTest {
     private void migration() throws SQLException {
         String relabel = schema.relabel();
         run(twin, relabel);
-        String xid = UndoBench.commit(live, relabel + "; UPDATE " + schema.item + " SET price = price * 100 WHERE id > 9 AND id % 12 > 0");
+        String xid = UndoBench.commit(
+                live, relabel + "; UPDATE " + schema.item + " SET price = price * 100 WHERE id > 9 AND id % 12 > 0");
         inBoth(schema.insert());
-        assertThat(bench.rescue(8, "--undo", "--xid=" + xid, "--out=" + seed + ".sql").errors()).contains("--table NAME");
+        assertThat(bench.rescue(8, "--undo", "--xid=" + xid, "--out=" + seed + ".sql")
+                        .errors())
+                .contains("--table NAME");
         requireTwin(script("--undo", "--xid=" + xid, "--table=live." + schema.item));
     }
 
     private void batchJob() throws SQLException {
         String from = Cluster.text(live, "SELECT clock_timestamp()");
-        List<String> good = new ArrayList<>(List.of(UndoBench.commit(live, "UPDATE " + schema.item + " SET price = 2 WHERE id = 50")));
- run(twin, "UPDATE @.item SET price = 2 WHERE id = 50");
+        List<String> good = new ArrayList<>(
+                List.of(UndoBench.commit(live, "UPDATE " + schema.item + " SET price = 2 WHERE id = 50")));
+        run(twin, "UPDATE @.item SET price = 2 WHERE id = 50");
         for (int id = 10; id < 40; id++) {
             String one = " WHERE id = " + (id % 12 == 0 ? 11 : id);
-            run(live, switch (random.nextInt(6)) {
-                case 0 -> "DELETE FROM @.item" + one;
-                case 1 -> "INSERT INTO @.item (id, part, n, name, price) VALUES (" + (500 + id) + ", 0, 1, 'bad', 1)";
-                case 2 -> "UPDATE @.item SET part = 1 - part" + one + "; UPDATE @.item SET price = 3 WHERE id > 500 AND id < 600";
-                case 3 -> "UPDATE @.item SET price = price + 1 WHERE id = 10; SAVEPOINT s; DELETE FROM @.item; ROLLBACK TO s";
-                default -> "UPDATE @.item SET price = 0.1" + one;
-            });
+            run(
+                    live,
+                    switch (random.nextInt(6)) {
+                        case 0 -> "DELETE FROM @.item" + one;
+                        case 1 ->
+                            "INSERT INTO @.item (id, part, n, name, price) VALUES (" + (500 + id) + ", 0, 1, 'bad', 1)";
+                        case 2 ->
+                            "UPDATE @.item SET part = 1 - part" + one
+                                    + "; UPDATE @.item SET price = 3 WHERE id > 500 AND id < 600";
+                        case 3 ->
+                            "UPDATE @.item SET price = price + 1 WHERE id = 10; SAVEPOINT s; DELETE FROM @.item; ROLLBACK TO s";
+                        default -> "UPDATE @.item SET price = 0.1" + one;
+                    });
             if (random.nextInt(3) == 0) {
-                String work = random.nextBoolean() ? schema.insert() : "UPDATE " + schema.item + " SET price = price + 1 WHERE id = " + (49 + id % 11);
+                String work = random.nextBoolean()
+                        ? schema.insert()
+                        : "UPDATE " + schema.item + " SET price = price + 1 WHERE id = " + (49 + id % 11);
                 good.add(UndoBench.commit(live, work));
                 run(twin, work);
             }
@@ -218,7 +243,12 @@ final class DrawnLoadTest {
         }
         String to = Cluster.text(live, "SELECT clock_timestamp()");
         laterInserts();
-        requireTwin(script("--undo", "--table=live." + schema.item, "--from=" + from, "--to=" + to, "--leave-out=" + String.join(",", good)));
+        requireTwin(script(
+                "--undo",
+                "--table=live." + schema.item,
+                "--from=" + from,
+                "--to=" + to,
+                "--leave-out=" + String.join(",", good)));
     }
 
     private String before(String statement) {
@@ -235,7 +265,9 @@ final class DrawnLoadTest {
         List<String> words = new ArrayList<>(List.of(options));
         if (random.nextInt(3) > 0) {
             words.add("--out=" + seed + ".sql");
-            return UndoBench.commands(bench.rescue(0, words.toArray(String[]::new)).output()).strip();
+            return UndoBench.commands(
+                            bench.rescue(0, words.toArray(String[]::new)).output())
+                    .strip();
         }
         words.add("--out=-");
         if (!words.contains("--undo")) {
@@ -243,7 +275,8 @@ final class DrawnLoadTest {
         }
         // The command runs only once, because the work that follows would be another match for it.
         bench.must(bench.typed(words.toArray(String[]::new)) + " | cat >" + seed + ".piped");
-        return "cat " + seed + ".piped | " + bench.psqlFor(LIVE) + (words.contains("--undo") ? "" : " -1 -v ON_ERROR_STOP=1");
+        return "cat " + seed + ".piped | " + bench.psqlFor(LIVE)
+                + (words.contains("--undo") ? "" : " -1 -v ON_ERROR_STOP=1");
     }
 
     private void requireTwin(String commands) throws SQLException {
@@ -260,7 +293,8 @@ final class DrawnLoadTest {
 
     private List<String> state(String database, Connection session) throws SQLException {
         List<String> state = new ArrayList<>(bench.dump(database, "--schema-only"));
-        state.addAll(Cluster.texts(session, "SELECT tableoid::regclass || ' ' || to_jsonb(t) FROM " + schema.item + " t ORDER BY 1"));
+        state.addAll(Cluster.texts(
+                session, "SELECT tableoid::regclass || ' ' || to_jsonb(t) FROM " + schema.item + " t ORDER BY 1"));
         return state;
     }
 

@@ -53,28 +53,40 @@ final class DrawnSchema {
             all.add(rows("@.item", 1, 9, "i % 2", hasOldRows));
         }
         if (hasOldRows) {
-            all.add("ALTER TABLE @.item ADD CONSTRAINT priced CHECK (price > 0) NOT VALID; COMMENT ON CONSTRAINT priced ON @.item IS 'new'");
-            all.add(isFrom18 && random.nextInt(4) > 0 ? "ALTER TABLE @.item ADD CONSTRAINT named NOT NULL name NOT VALID" : "");
+            all.add(
+                    "ALTER TABLE @.item ADD CONSTRAINT priced CHECK (price > 0) NOT VALID; COMMENT ON CONSTRAINT priced ON @.item IS 'new'");
+            all.add(
+                    isFrom18 && random.nextInt(4) > 0
+                            ? "ALTER TABLE @.item ADD CONSTRAINT named NOT NULL name NOT VALID"
+                            : "");
         }
         // A table that is made now has these constraints as valid ones.
         if (shape != Shape.PLAIN) {
-            all.add(shape == Shape.PARTITIONED
-                    ? "CREATE TABLE @.third PARTITION OF @.item FOR VALUES IN (2)"
-                    : "CREATE TABLE @.third (" + (hasKey ? key.substring(2) : "") + ") INHERITS (@.item)");
+            all.add(
+                    shape == Shape.PARTITIONED
+                            ? "CREATE TABLE @.third PARTITION OF @.item FOR VALUES IN (2)"
+                            : "CREATE TABLE @.third (" + (hasKey ? key.substring(2) : "") + ") INHERITS (@.item)");
             all.add(rows("@.third", 61, 90, "2", /* breaksConstraints= */ false));
         }
         if (hasTrigger) {
-            all.add("CREATE FUNCTION @.touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.touched := NEW.touched + 1; RETURN NEW; END'");
+            all.add(
+                    "CREATE FUNCTION @.touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.touched := NEW.touched + 1; RETURN NEW; END'");
             all.add("CREATE TRIGGER touch BEFORE INSERT OR UPDATE ON @.item FOR EACH ROW EXECUTE FUNCTION @.touch()");
         }
         all.add("CREATE VIEW @.cheap AS SELECT id, name FROM @.item WHERE price < 9");
-        sometimes(all, "GRANT SELECT (id, name), INSERT ON @.item TO clerk; GRANT SELECT ON @.cheap TO clerk WITH GRANT OPTION");
+        sometimes(
+                all,
+                "GRANT SELECT (id, name), INSERT ON @.item TO clerk; GRANT SELECT ON @.cheap TO clerk WITH GRANT OPTION");
         sometimes(all, "ALTER TABLE @.item OWNER TO keeper");
         sometimes(all, "ALTER DEFAULT PRIVILEGES IN SCHEMA @ GRANT SELECT ON TABLES TO web");
-        sometimes(all, "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO web; ALTER DEFAULT PRIVILEGES GRANT USAGE ON SCHEMAS TO web;"
-                + " ALTER DEFAULT PRIVILEGES GRANT USAGE ON SEQUENCES TO web");
-        sometimes(all, "CREATE PUBLICATION changes FOR TABLE @.other, ONLY @.item (id, part, name) WHERE (id > 5)"
-                + " WITH (publish = insert, publish_via_partition_root)");
+        sometimes(
+                all,
+                "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO web; ALTER DEFAULT PRIVILEGES GRANT USAGE ON SCHEMAS TO web;"
+                        + " ALTER DEFAULT PRIVILEGES GRANT USAGE ON SEQUENCES TO web");
+        sometimes(
+                all,
+                "CREATE PUBLICATION changes FOR TABLE @.other, ONLY @.item (id, part, name) WHERE (id > 5)"
+                        + " WITH (publish = insert, publish_via_partition_root)");
         return String.join(";\n", all).replace("@", name);
     }
 
@@ -84,15 +96,18 @@ final class DrawnSchema {
 
     private static String rows(String table, int first, int last, String part, boolean breaksConstraints) {
         String old = "CASE WHEN " + breaksConstraints + " AND i % 12 = 0 THEN ";
-        return "INSERT INTO " + table + " (id, part, n, name, mood, price, moods, note) SELECT i, " + part + ", i, " + old
+        return "INSERT INTO " + table + " (id, part, n, name, mood, price, moods, note) SELECT i, " + part + ", i, "
+                + old
                 + "NULL ELSE E'it''s\\t\"' || i END, (enum_range(NULL::@.mood))[1 + i % 3], " + old
-                + "-1 ELSE i + 0.5 END, enum_range(NULL::@.mood), nullif('note ' || i, 'note 7') FROM generate_series(" + first + ", " + last + ") i";
+                + "-1 ELSE i + 0.5 END, enum_range(NULL::@.mood), nullif('note ' || i, 'note 7') FROM generate_series("
+                + first + ", " + last + ") i";
     }
 
     /** Returns an INSERT of a new row. */
     String insert() {
         int id = nextId++;
-        return "INSERT INTO " + item + " (id, part, n, name, price) VALUES (" + id + ", " + id % 2 + ", " + id + ", 'later', 1)";
+        return "INSERT INTO " + item + " (id, part, n, name, price) VALUES (" + id + ", " + id % 2 + ", " + id
+                + ", 'later', 1)";
     }
 
     /** Returns a statement that gives a value of the enum another label, or lets two values swap theirs. */

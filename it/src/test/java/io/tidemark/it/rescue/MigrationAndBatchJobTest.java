@@ -60,7 +60,9 @@ final class MigrationAndBatchJobTest {
     private void requireNoPlainText() {
         assertThat(bench.scratch).isEmptyDirectory();
         if (bench.cluster.isEncrypted()) {
-            assertThat(bench.shell("grep -rlF " + SECRET + " " + bench.server.dataDirectory() + "/base " + bench.server.dataDirectory() + "/pg_wal").output())
+            assertThat(bench.shell("grep -rlF " + SECRET + " " + bench.server.dataDirectory() + "/base "
+                                    + bench.server.dataDirectory() + "/pg_wal")
+                            .output())
                     .isEmpty();
         }
     }
@@ -70,8 +72,11 @@ final class MigrationAndBatchJobTest {
         List<String> before = create("film", 1000);
         Cluster.execute(session, "ALTER TABLE film DROP note");
 
-        Programs.Outcome first = bench.must(
-                pipe("-1 -v ON_ERROR_STOP=1", "--table=film", "--before=alter table film drop column note", "--load-as=film_before"));
+        Programs.Outcome first = bench.must(pipe(
+                "-1 -v ON_ERROR_STOP=1",
+                "--table=film",
+                "--before=alter table film drop column note",
+                "--load-as=film_before"));
         bench.must(first.errors().replaceFirst("(?s).*\nthen +([^\n]*).*", "$1"));
         Cluster.execute(session, "DROP TABLE film_before");
 
@@ -95,7 +100,9 @@ final class MigrationAndBatchJobTest {
         String to = now();
         Cluster.execute(session, "UPDATE item SET stock = 3 WHERE id = 9");
         List<String> spoilt = UndoBench.rows(session, "item");
-        String[] period = {"--undo", "--table=item", "--from=" + from, "--to=" + to, "--leave-out=" + String.join(",", good)};
+        String[] period = {
+            "--undo", "--table=item", "--from=" + from, "--to=" + to, "--leave-out=" + String.join(",", good)
+        };
 
         assertThat(bench.must(bench.typed(period) + " --out - --dry-run").output())
                 .contains("301 transactions to undo")
@@ -107,28 +114,39 @@ final class MigrationAndBatchJobTest {
                 .containsPattern("\\(7\\) +\\| a transaction that is left out")
                 .containsPattern("\\(207\\) +\\| a transaction that is left out")
                 .containsPattern("\\(9\\) +\\| it has been changed since");
-        assertThat(refused.errors().split("\nbackup ", -1)).as("the plans of two recoveries").hasSize(3);
+        assertThat(refused.errors().split("\nbackup ", -1))
+                .as("the plans of two recoveries")
+                .hasSize(3);
         assertThat(UndoBench.rows(session, "item")).isEqualTo(spoilt);
 
         assertThat(bench.must(pipe("-v skip_conflicts=on", period)).output()).contains("NOT undone completely");
-        assertThat(Cluster.texts(session, "SELECT id FROM item WHERE price <> id ORDER BY 1")).containsExactly("7", "9", "207");
-        assertThat(Cluster.texts(session, "SELECT id FROM item WHERE stock IS DISTINCT FROM 5 ORDER BY 1")).containsExactly("7", "9", "207", "307", "401");
+        assertThat(Cluster.texts(session, "SELECT id FROM item WHERE price <> id ORDER BY 1"))
+                .containsExactly("7", "9", "207");
+        assertThat(Cluster.texts(session, "SELECT id FROM item WHERE stock IS DISTINCT FROM 5 ORDER BY 1"))
+                .containsExactly("7", "9", "207", "307", "401");
         requireNoPlainText();
     }
 
     @Test
     void column_isSetBackAlone_althoughATriggerAndLaterWorkHaveChangedOthers() throws SQLException {
         create("ware", 50);
-        String xid = UndoBench.commit(session, "UPDATE ware SET price = 0, note = 'stays'; DELETE FROM ware WHERE id = 1; INSERT INTO ware VALUES (51, 51)");
+        String xid = UndoBench.commit(
+                session,
+                "UPDATE ware SET price = 0, note = 'stays'; DELETE FROM ware WHERE id = 1; INSERT INTO ware VALUES (51, 51)");
         Cluster.execute(session, "UPDATE ware SET stock = 4 WHERE id < 20");
         List<String> others = UndoBench.rows(session, "(SELECT id, stock, last_update, note FROM ware)");
-        assertThat(bench.shell(pipe("", "--undo", "--xid=" + xid, "--column=prize")).said()).contains("no", "column 'prize'");
+        assertThat(bench.shell(pipe("", "--undo", "--xid=" + xid, "--column=prize"))
+                        .said())
+                .contains("no", "column 'prize'");
         String commands = pipe("", "--undo", "--xid=" + xid, "--column=price");
 
-        assertThat(bench.must(commands).errors()).contains("0 deleted rows to insert, 49 updated rows to set back (price)");
+        assertThat(bench.must(commands).errors())
+                .contains("0 deleted rows to insert, 49 updated rows to set back (price)");
 
-        assertThat(Cluster.texts(session, "SELECT id FROM ware WHERE price <> id")).isEmpty();
-        assertThat(UndoBench.rows(session, "(SELECT id, stock, last_update, note FROM ware)")).isEqualTo(others);
+        assertThat(Cluster.texts(session, "SELECT id FROM ware WHERE price <> id"))
+                .isEmpty();
+        assertThat(UndoBench.rows(session, "(SELECT id, stock, last_update, note FROM ware)"))
+                .isEqualTo(others);
         assertThat(bench.must(commands).output()).contains("Nothing was changed");
     }
 
@@ -143,13 +161,21 @@ final class MigrationAndBatchJobTest {
 
         for (String file : List.of("rows.sql", "undo.sql")) {
             String script = Files.readString(bench.files.resolve(file));
-            for (int end : List.of(script.indexOf("\n", script.indexOf(SECRET + " 100")) + 1, script.indexOf("\n\\.\n") + 4, script.indexOf("CLOSE tidemark"))) {
-                assertThat(bench.shell("head -c " + end + " " + file + psql).exit()).as(file + " up to " + end).isNotZero();
+            for (int end : List.of(
+                    script.indexOf("\n", script.indexOf(SECRET + " 100")) + 1,
+                    script.indexOf("\n\\.\n") + 4,
+                    script.indexOf("CLOSE tidemark"))) {
+                assertThat(bench.shell("head -c " + end + " " + file + psql).exit())
+                        .as(file + " up to " + end)
+                        .isNotZero();
                 assertThat(UndoBench.rows(session, "part")).isEqualTo(left);
             }
         }
-        assertThat(bench.shell("sed 's/value 150$/value 151/' rows.sql" + psql).errors()).contains("would differ from those at the target");
-        assertThat(bench.shell(pipe("-1 -v ON_ERROR_STOP=1", "--table=no_such_table", "--database=shop", "--data-only")).exit()).isEqualTo(3);
+        assertThat(bench.shell("sed 's/value 150$/value 151/' rows.sql" + psql).errors())
+                .contains("would differ from those at the target");
+        assertThat(bench.shell(pipe("-1 -v ON_ERROR_STOP=1", "--table=no_such_table", "--database=shop", "--data-only"))
+                        .exit())
+                .isEqualTo(3);
         assertThat(UndoBench.rows(session, "part")).isEqualTo(left);
     }
 
@@ -165,7 +191,8 @@ final class MigrationAndBatchJobTest {
 
         assertThat(List.of(redirected.exit(), refused.exit())).containsOnly(8);
         assertThat(bench.files.resolve("plain.sql")).isEmptyFile();
-        bench.must(bench.cluster.product().launcher() + refused.errors().replaceFirst("(?s).*needs no file: tidemark([^\n]*).*", "$1"));
+        bench.must(bench.cluster.product().launcher()
+                + refused.errors().replaceFirst("(?s).*needs no file: tidemark([^\n]*).*", "$1"));
         assertThat(UndoBench.rows(session, "tool")).isEqualTo(before);
         requireNoPlainText();
     }

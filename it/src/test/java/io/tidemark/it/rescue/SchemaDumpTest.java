@@ -189,11 +189,14 @@ final class SchemaDumpTest {
             assertThat(bench.files.resolve("red.dump")).doesNotExist();
             bench.follow(refusal);
             try (Connection copy = bench.server.connect("spread_before")) {
-                for (String option : Cluster.texts(copy, "SELECT option_name FROM pg_foreign_server, pg_options_to_table(srvoptions)")) {
+                for (String option : Cluster.texts(
+                        copy, "SELECT option_name FROM pg_foreign_server, pg_options_to_table(srvoptions)")) {
                     Cluster.execute(copy, "ALTER SERVER far OPTIONS (DROP " + option + ")");
                 }
             }
-            assertThat(bench.dump("spread_before", "")).as("but for the server that leads nowhere").isEqualTo(before);
+            assertThat(bench.dump("spread_before", ""))
+                    .as("but for the server that leads nowhere")
+                    .isEqualTo(before);
             Programs.Outcome both =
                     bench.rescue(0, "--before=drop schema red", "--schema=red", "--schema=attic", "--out=both.dump");
             assertThat(both.output()).contains("with 3 rows", "foreign tables", "red.oldest");
@@ -275,6 +278,4 @@ final class SchemaDumpTest {
         words[options.length] = "--json";
         return JsonParser.parseString(bench.rescue(0, words).output()).getAsJsonObject();
     }
-
-    
 }

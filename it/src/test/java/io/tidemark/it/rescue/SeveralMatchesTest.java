@@ -52,9 +52,11 @@ final class SeveralMatchesTest {
 
     /** Follows the options that a refusal lists for a transaction. */
     private String choose(String table, Programs.Outcome refusal, String xid) throws SQLException {
-        Matcher listed = Pattern.compile("(?m)^\\s*\\d+\\s+" + xid + "\\s.*--lsn (\\S+) --exclusive").matcher(refusal.errors());
+        Matcher listed = Pattern.compile("(?m)^\\s*\\d+\\s+" + xid + "\\s.*--lsn (\\S+) --exclusive")
+                .matcher(refusal.errors());
         assertThat(listed.find()).as(refusal.errors()).isTrue();
-        return rescue(0, table, "--lsn=" + listed.group(1), "--exclusive", "--database=shop").output();
+        return rescue(0, table, "--lsn=" + listed.group(1), "--exclusive", "--database=shop")
+                .output();
     }
 
     @ParameterizedTest
@@ -74,8 +76,11 @@ final class SeveralMatchesTest {
         String since = Cluster.text(session, "SELECT clock_timestamp()");
         String xid = UndoBench.commit(session, statements.replace("@", table));
 
-        assertThat(choose(table, rescue(8, table, "--before=truncate " + table), xid)).contains("1000 rows");
-        assertThat(rescue(0, table, "--before=truncate " + table, "--since=" + since).output()).contains("1000 rows");
+        assertThat(choose(table, rescue(8, table, "--before=truncate " + table), xid))
+                .contains("1000 rows");
+        assertThat(rescue(0, table, "--before=truncate " + table, "--since=" + since)
+                        .output())
+                .contains("1000 rows");
     }
 
     @Test
@@ -107,12 +112,15 @@ final class SeveralMatchesTest {
 
         assertThat(refusal.errors()).contains("2 transactions match", "in database shop_test");
         assertThat(choose("orders", refusal, xid)).contains("100 rows");
-        assertThat(rescue(0, "orders", "--before=drop table shop.public.orders").output()).contains("100 rows");
+        assertThat(rescue(0, "orders", "--before=drop table shop.public.orders").output())
+                .contains("100 rows");
     }
 
     @Test
     void columnThatWasDroppedTwice_letsTheUserChoose_andARescueOfNothingIsRefused() throws SQLException {
-        Cluster.execute(session, "CREATE TABLE client AS SELECT i AS id, 'note' AS note FROM generate_series(1, 100) i; CREATE TABLE nobody (id integer)");
+        Cluster.execute(
+                session,
+                "CREATE TABLE client AS SELECT i AS id, 'note' AS note FROM generate_series(1, 100) i; CREATE TABLE nobody (id integer)");
         String xid = UndoBench.commit(session, "ALTER TABLE client DROP note");
         Cluster.execute(session, "ALTER TABLE client ADD note text");
         bench.cluster.backup(bench.server);
@@ -132,11 +140,17 @@ final class SeveralMatchesTest {
         for (int id = 1; id <= 12; id++) {
             Cluster.execute(session, "UPDATE stock SET id = -id WHERE id = " + id);
         }
-        assertThat(rescue(8, "stock", "--before=update stock").errors()).doesNotContain("The largest is").contains("--from TIME");
-        assertThat(bench.cluster.run("wal", "find", "--table=stock", "--count=1").said()).doesNotContain("the most rows");
+        assertThat(rescue(8, "stock", "--before=update stock").errors())
+                .doesNotContain("The largest is")
+                .contains("--from TIME");
+        assertThat(bench.cluster
+                        .run("wal", "find", "--table=stock", "--count=1")
+                        .said())
+                .doesNotContain("the most rows");
 
         String xid = UndoBench.commit(session, "UPDATE stock SET id = -id WHERE id > 12");
         Cluster.archiveEverything(session);
-        assertThat(bench.cluster.run("wal", "find", "--table=stock").said()).contains("transaction " + xid + ", which updated the most rows");
+        assertThat(bench.cluster.run("wal", "find", "--table=stock").said())
+                .contains("transaction " + xid + ", which updated the most rows");
     }
 }

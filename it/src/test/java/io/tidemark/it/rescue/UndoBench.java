@@ -52,7 +52,9 @@ final class UndoBench implements AutoCloseable {
             throws SQLException {
         this.environment = environment;
         this.cluster = cluster;
-        psql = (cluster.major() == 18 && !cluster.isEncrypted() ? PostgresClients.installation(18).resolve("bin") : cluster.clients())
+        psql = (cluster.major() == 18 && !cluster.isEncrypted()
+                        ? PostgresClients.installation(18).resolve("bin")
+                        : cluster.clients())
                 .resolve("psql");
         pgDump = psql.resolveSibling("pg_dump");
         scratch = cluster.newDirectory("s");
@@ -130,7 +132,13 @@ final class UndoBench implements AutoCloseable {
         }
         Product product = cluster.product();
         return Stream.concat(
-                        Stream.of(product.launcher(), "extract", "--config", product.configuration(), "--scratch", scratch,
+                        Stream.of(
+                                product.launcher(),
+                                "extract",
+                                "--config",
+                                product.configuration(),
+                                "--scratch",
+                                scratch,
                                 "--set=cluster.prod.connection=" + cluster.connection(server)),
                         Stream.of(options))
                 .map(ShellWord::of)
@@ -144,7 +152,8 @@ final class UndoBench implements AutoCloseable {
 
     /** Returns what pg_dump writes of a database. */
     List<String> dump(String database, String options) {
-        return must("pg_dump -E UTF8 " + options + " -d " + ShellWord.of(cluster.connection(server) + " dbname=" + database))
+        return must("pg_dump -E UTF8 " + options + " -d "
+                        + ShellWord.of(cluster.connection(server) + " dbname=" + database))
                 .output()
                 .lines()
                 .filter(line -> !line.matches("\\\\(un)?restrict .*"))
@@ -155,7 +164,8 @@ final class UndoBench implements AutoCloseable {
     static String commands(String said) {
         return said.substring(said.indexOf("\nnext ") + "\nnext ".length())
                 .replaceFirst("^ *(where|to add) [a-z ]+: ", "")
-                .replaceFirst("\nnote .*", "").replace("\nthen        ", " && ");
+                .replaceFirst("\nnote .*", "")
+                .replace("\nthen        ", " && ");
     }
 
     /** Runs the commands at the end of a report, which must succeed. */

@@ -95,7 +95,12 @@ final class FirstRefreshTest {
         setUp("plain");
         PostgresServer staging = cluster.serverOn("staging");
         String said = run(
-                0, "setup", "--cluster=staging", "--copy-of=main", "--yes", "--port=" + port,
+                0,
+                "setup",
+                "--cluster=staging",
+                "--copy-of=main",
+                "--yes",
+                "--port=" + port,
                 "--data-directory=" + staging.dataDirectory());
         Programs.Running service = cluster.watch(product.start(
                 "daemon", "--set=daemon.metrics=off", "--set=backup.checkpoint=fast", "--set=backup.max-rate=4MiB"));
@@ -110,7 +115,10 @@ final class FirstRefreshTest {
                             + " AND pid <> pg_backend_pid()",
                     "the service has begun a backup");
         }
-        assertThat(typed(0, "unset TIDEMARK_CONFIG; " + printed(said, "backup [^\n#]*staging[^\n#]*") + " --checkpoint=fast"))
+        assertThat(typed(
+                        0,
+                        "unset TIDEMARK_CONFIG; " + printed(said, "backup [^\n#]*staging[^\n#]*")
+                                + " --checkpoint=fast"))
                 .contains("begins after it");
 
         service.process().destroy();

@@ -154,7 +154,8 @@ final class PinnedSettingsTest {
             }
             server.stop();
 
-            String said = cluster.run("restore", "--in-place", "--config-of-backup").said();
+            String said =
+                    cluster.run("restore", "--in-place", "--config-of-backup").said();
             server.start();
             try (Connection session = server.connect()) {
                 Cluster.awaitPromotion(session);

@@ -24,8 +24,8 @@ final class ChangeLedger {
         DELETED,
         DROPPED,
         TRUNCATED,
- COLUMN_DROPPED,
- /** A table has got a name, which its transaction may take away again before anybody else sees it. */
+        COLUMN_DROPPED,
+        /** A table has got a name, which its transaction may take away again before anybody else sees it. */
         NAMED
     }
 
@@ -94,7 +94,8 @@ final class ChangeLedger {
     /** Returns the names under which a transaction has changed rows. */
     List<String> changedBy(long xid) {
         return committed.getOrDefault(xid, List.of()).stream()
-                .filter(entry -> entry.kind() != Kind.NAMED).map(entry -> entry.line().get(0).name())
+                .filter(entry -> entry.kind() != Kind.NAMED)
+                .map(entry -> entry.line().get(0).name())
                 .toList();
     }
 

@@ -40,7 +40,7 @@ final class DrawnSearchTest {
     private static final String DOUBT = "There may be more: ";
     private static final Pattern LISTED = Pattern.compile("(?m)^\\s*\\d+\\s+(\\d+)\\s+\\S.* --exclusive");
     private static final Pattern NAMED = Pattern.compile("\"\\w+\\.\\w+(\\.[tpr]\\d+)\"");
- private static final Pattern CHOSEN = Pattern.compile("LSN \\S+, transaction (\\d+)");
+    private static final Pattern CHOSEN = Pattern.compile("LSN \\S+, transaction (\\d+)");
 
     private final TestEnvironment environment;
     private final List<String> doubtful = new ArrayList<>();
@@ -112,7 +112,8 @@ final class DrawnSearchTest {
                     found.merge(
                             xid, rows.get(kind.name().toLowerCase(Locale.ROOT)).getAsLong(), Long::sum);
                     String table = rows.get("table").getAsString();
-                    if (kind == Kind.INSERTED && !ledger.changedBy(xid).contains(table.substring(table.indexOf('.') + 1))) {
+                    if (kind == Kind.INSERTED
+                            && !ledger.changedBy(xid).contains(table.substring(table.indexOf('.') + 1))) {
                         wrong.add(name + ": transaction " + xid + " has changed " + ledger.changedBy(xid) + ", not "
                                 + table);
                     }
@@ -134,7 +135,7 @@ final class DrawnSearchTest {
     private void judgeBefore(Cluster cluster, ChangeLedger ledger, String name, Kind kind, List<String> wrong) {
         String statement = (kind == Kind.DELETED ? "delete from " : "update ") + name;
         Programs.Outcome outcome = before(cluster, statement);
- String said = outcome.said();
+        String said = outcome.said();
         if (count(statement, said)) {
             assertThat(outcome.exit()).as(said).isEqualTo(8);
             return;
@@ -164,12 +165,23 @@ final class DrawnSearchTest {
     private static Programs.Outcome before(Cluster cluster, String statement) {
         String copy = cluster.directory() + "/copy";
         return cluster.product()
-                .run("restore", "--dry-run", "--yes", "--to", copy + "/data", "--tablespace-map", cluster.directory() + "/other=" + copy + "/other", "--before", statement);
+                .run(
+                        "restore",
+                        "--dry-run",
+                        "--yes",
+                        "--to",
+                        copy + "/data",
+                        "--tablespace-map",
+                        cluster.directory() + "/other=" + copy + "/other",
+                        "--before",
+                        statement);
     }
 
     /** A statement that has run is chosen only if it is the one match. Otherwise the list has it. */
     private void judgeRemoval(Cluster cluster, ChangeLedger ledger, String name, Kind kind, List<String> wrong) {
-        Set<Long> needed = ledger.with(entry -> entry.kind() == kind && entry.rows() > 0 && entry.line().get(0).name().equals(name));
+        Set<Long> needed = ledger.with(entry -> entry.kind() == kind
+                && entry.rows() > 0
+                && entry.line().get(0).name().equals(name));
         if (needed.isEmpty()) {
             return;
         }
@@ -187,7 +199,8 @@ final class DrawnSearchTest {
         boolean asks = said.contains(" transactions match ");
         List<Long> found = numbers(asks ? LISTED : CHOSEN, said);
         boolean isRight = asks || outcome.succeeded()
-                ? ledger.with(entry -> entry.kind() == kind).containsAll(found) && (found.size() >= 10 || found.containsAll(needed))
+                ? ledger.with(entry -> entry.kind() == kind).containsAll(found)
+                        && (found.size() >= 10 || found.containsAll(needed))
                 // The only transaction was committed before the first backup ended.
                 : needed.size() == 1 && said.contains("backup") && !said.contains(" was found in the WAL");
         if (!isRight) {
@@ -209,10 +222,14 @@ final class DrawnSearchTest {
                     wrong.add("transaction " + xid + " has " + entry.kind() + " " + name + ", not " + events);
                 }
             }
-            NAMED.matcher(events).results()
+            NAMED.matcher(events)
+                    .results()
                     .map(named -> named.group(1))
-                    .filter(named -> entries.stream().flatMap(entry -> entry.line().stream()).noneMatch(table -> table.name().endsWith(named)))
-                    .forEach(named -> wrong.add("transaction " + xid + " has lost nothing of " + named + ": " + events));
+                    .filter(named -> entries.stream()
+                            .flatMap(entry -> entry.line().stream())
+                            .noneMatch(table -> table.name().endsWith(named)))
+                    .forEach(
+                            named -> wrong.add("transaction " + xid + " has lost nothing of " + named + ": " + events));
         });
         found.values().forEach(event -> wrong.add("nothing was lost in " + event));
     }

@@ -114,18 +114,26 @@ final class DrawnSession implements AutoCloseable {
     void truncate(int step, Table table) throws SQLException {
         List<Table> emptied = tables(BELOW.formatted(table.oid()));
         run("TRUNCATE " + table.name());
-        // A partitioned table has no rows of its own, so it loses something only through a partition that is older than the transaction.
-        boolean hasOldFile = tables(BELOW.formatted(table.oid()) + " AND relkind = 'r'").stream().anyMatch(one -> older.contains(one.oid()));
+        // A partitioned table has no rows of its own, so it loses something only through a partition that is older than
+        // the transaction.
+        boolean hasOldFile = tables(BELOW.formatted(table.oid()) + " AND relkind = 'r'").stream()
+                .anyMatch(one -> older.contains(one.oid()));
         for (Table one : emptied) {
-            boolean hasFile = !texts("SELECT 1 FROM pg_class WHERE relkind = 'r' AND oid = " + one.oid()).isEmpty();
+            boolean hasFile = !texts("SELECT 1 FROM pg_class WHERE relkind = 'r' AND oid = " + one.oid())
+                    .isEmpty();
             List<Table> line = new ArrayList<>(List.of(one));
             line.addAll(parents(one.oid()));
-            entries.add(new Entry(step, Kind.TRUNCATED, line, older.contains(one.oid()) && (hasFile || (one.equals(table) && hasOldFile)) ? 1 : 0));
+            entries.add(new Entry(
+                    step,
+                    Kind.TRUNCATED,
+                    line,
+                    older.contains(one.oid()) && (hasFile || (one.equals(table) && hasOldFile)) ? 1 : 0));
         }
     }
 
     void dropColumn(int step, Table table) throws SQLException {
-        run("ALTER TABLE " + table.name() + " ADD IF NOT EXISTS extra integer; ALTER TABLE " + table.name() + " DROP extra");
+        run("ALTER TABLE " + table.name() + " ADD IF NOT EXISTS extra integer; ALTER TABLE " + table.name()
+                + " DROP extra");
         lost(step, Kind.COLUMN_DROPPED, table);
     }
 

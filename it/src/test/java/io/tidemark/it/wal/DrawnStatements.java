@@ -45,8 +45,8 @@ final class DrawnStatements {
         String alter = "ALTER TABLE " + table + " ";
         String name = table.substring(table.indexOf('.') + 1);
         return switch (random.nextInt(22)) {
- case 20, 21 -> "LOCK ONLY " + parent;
- case 0, 1 -> alter + "RENAME TO r" + ++made;
+            case 20, 21 -> "LOCK ONLY " + parent;
+            case 0, 1 -> alter + "RENAME TO r" + ++made;
             case 2 -> alter + "RENAME TO r" + ++made + "; ALTER TABLE " + other + " RENAME TO " + name;
             case 3 -> alter + "SET SCHEMA " + schema;
             case 4, 5 -> alter + "ALTER id TYPE " + oneOf(List.of("bigint", "integer")) + " USING id + 0";

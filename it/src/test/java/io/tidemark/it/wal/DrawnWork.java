@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 final class DrawnWork {
     private static final int CLIENTS = 4;
 
- /** Both begin with the same tables. Each has every second client. */
- private static final List<String> DATABASES = List.of("postgres", "shop_test");
+    /** Both begin with the same tables. Each has every second client. */
+    private static final List<String> DATABASES = List.of("postgres", "shop_test");
+
     private static final int FIRST_TABLES = 7;
     private static final int FEWEST_TABLES = 8;
 
@@ -96,7 +97,8 @@ final class DrawnWork {
     }
 
     private void connect() throws SQLException {
-        for (int i = 0; i < CLIENTS + DATABASES.size(); i++) { sessions.add(new DrawnSession(server.connect(DATABASES.get(i % 2)), ledger));
+        for (int i = 0; i < CLIENTS + DATABASES.size(); i++) {
+            sessions.add(new DrawnSession(server.connect(DATABASES.get(i % 2)), ledger));
         }
     }
 
@@ -217,8 +219,13 @@ final class DrawnWork {
             String ddl = statements.change(name, statements.oneOf(tables).name(), parent(session, table), schema);
             note(client + " " + ddl + "; truncate");
             session.define(step, ddl);
-            session.truncate(step, statements.oneOf(session.tables().stream().filter(one -> one.oid() == table.oid() || random.nextInt(8) == 0).toList()));
-        } else if (drawn < 55) { changeRows(client, session, name);
+            session.truncate(
+                    step,
+                    statements.oneOf(session.tables().stream()
+                            .filter(one -> one.oid() == table.oid() || random.nextInt(8) == 0)
+                            .toList()));
+        } else if (drawn < 55) {
+            changeRows(client, session, name);
         } else if (drawn < 58 && tables.size() > FEWEST_TABLES) {
             note(client + " drop " + name);
             session.drop(step, table);

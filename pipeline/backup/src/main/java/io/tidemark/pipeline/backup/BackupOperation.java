@@ -227,8 +227,6 @@ public final class BackupOperation {
         }
     }
 
-    
-
     private OnlineBackup online(OnlineBackup.Request request, Progress progress, String claim) {
         return new OnlineBackup(
                 parts(progress, claim),

@@ -83,7 +83,8 @@ public record ExtractOperation(
             RestorePlan whole = copy.planForExport(request, export.output()::requirePlaintextAllowed);
             RestorePlan plan = small.narrowed(whole, search -> search.besidesTables(export.tables()));
             Path server = copy.requirePossible(plan);
-            Path dump = !export.needsPgDump() ? null
+            Path dump = !export.needsPgDump()
+                    ? null
                     : copy.programs().dump(plan.draft().backup().cluster().postgres(), pgDump);
             ScratchCopy.Opened opened = copy.open(plan, server);
             ScratchCopy.Running running = opened.running();
@@ -91,7 +92,9 @@ public record ExtractOperation(
                     opened.server(),
                     request.goal().databases().isEmpty()
                             ? null
-                            : request.goal().databases().get(0), dump, point == null ? null : point.removed());
+                            : request.goal().databases().get(0),
+                    dump,
+                    point == null ? null : point.removed());
             return new Extracted(
                     exported,
                     running.plan().source().name(),

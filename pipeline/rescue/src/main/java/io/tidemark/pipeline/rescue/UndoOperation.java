@@ -56,7 +56,8 @@ public record UndoOperation(
     /** @param request its target is just before the commit of the transaction */
     public Undone run(RestoreRequest request, long xid, Undo.Request asked) {
         return run(request, asked, (plan, trail) -> {
-            LoggedTransaction transaction = LoggedTransaction.find(plan, xid, plan.draft().replayEnd().plus(-1), trail);
+            LoggedTransaction transaction =
+                    LoggedTransaction.find(plan, xid, plan.draft().replayEnd().plus(-1), trail);
             requireStop(plan, xid, transaction.commit());
             return transaction;
         });
@@ -65,7 +66,8 @@ public record UndoOperation(
     /** @param request its target is just before the commit of the first transaction */
     public Undone run(RestoreRequest request, UndonePeriod.Found period, Undo.Request asked) {
         return run(request, asked, (plan, trail) -> {
-            requireStop(plan, period.undone().get(0).xid(), period.undone().get(0).lsn());
+            requireStop(
+                    plan, period.undone().get(0).xid(), period.undone().get(0).lsn());
             return LoggedTransaction.find(plan, period, trail);
         });
     }
@@ -78,18 +80,22 @@ public record UndoOperation(
         }
     }
 
-    private Undone run(RestoreRequest request, Undo.Request asked, BiFunction<RestorePlan, RowTrail, LoggedTransaction> reading) {
+    private Undone run(
+            RestoreRequest request, Undo.Request asked, BiFunction<RestorePlan, RowTrail, LoggedTransaction> reading) {
         asked.output().requireWritable();
         PartialCopy small = new PartialCopy(scope, audience, wayOut, site.cpu());
         return small.run(() -> run(small, request, asked, reading));
     }
 
     private Undone run(
-            PartialCopy small, RestoreRequest request, Undo.Request asked, BiFunction<RestorePlan, RowTrail, LoggedTransaction> reading) {
+            PartialCopy small,
+            RestoreRequest request,
+            Undo.Request asked,
+            BiFunction<RestorePlan, RowTrail, LoggedTransaction> reading) {
         try (ScratchCopy before = new ScratchCopy(site, sources, rules, audience);
                 RowTrail trail = new RowTrail(before.place().root())) {
             RestorePlan whole = before.planForExport(request, asked.output()::requirePlaintextAllowed);
- LoggedTransaction transaction = reading.apply(whole, trail);
+            LoggedTransaction transaction = reading.apply(whole, trail);
             RestorePlan plan = small.narrowed(
                     whole,
                     search -> asked.tables().isEmpty()

@@ -210,7 +210,8 @@ public final class RestoreSources implements AutoCloseable {
 
     /** Does the same for the transactions of a period. */
     public UndonePeriod.Found period(RestoreRequest request, UndonePeriod period, UndoneStatement.Reach reach) {
-        return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request)).find(period, reach);
+        return new StatementSearch(site, cluster, repositories, this::opening, request.goal(), searchedSystems(request))
+                .find(period, reach);
     }
 
     /**

@@ -61,16 +61,23 @@ record StatementSearch(
         return search(
                 statement.reach(),
                 asked::get,
-                (repository, along) -> TurningPointSearch.find(repository, systems, along, statement, once, site.cpu()));
+                (repository, along) ->
+                        TurningPointSearch.find(repository, systems, along, statement, once, site.cpu()));
     }
 
     /** Does the same for the transactions of a period. */
     UndonePeriod.Found find(UndonePeriod period, UndoneStatement.Reach reach) {
-        return search(reach, () -> false, (repository, along) -> TurningPointSearch.find(repository, systems, along, period, site.cpu()));
+        return search(
+                reach,
+                () -> false,
+                (repository, along) -> TurningPointSearch.find(repository, systems, along, period, site.cpu()));
     }
 
     /** @param wasAsked whether a person has seen the matches of one repository */
-    private <T> T search(UndoneStatement.Reach reach, BooleanSupplier wasAsked, BiFunction<Repository, TurningPointSearch.Along, T> search) {
+    private <T> T search(
+            UndoneStatement.Reach reach,
+            BooleanSupplier wasAsked,
+            BiFunction<Repository, TurningPointSearch.Along, T> search) {
         List<RepositorySettings> sorted = repositories.stream()
                 .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
                 .toList();
@@ -79,9 +86,7 @@ record StatementSearch(
         // Today's server says nothing about an earlier state of a bucket.
         ServerAnswer answer = site.asOf().isPresent() ? ServerAnswer.NOT_ASKED : server.ask();
         ArchiveWait wait = new ArchiveWait(
-                server,
-                reach == UndoneStatement.Reach.SERVER ? answer : ServerAnswer.NOT_ASKED,
-                site.files());
+                server, reach == UndoneStatement.Reach.SERVER ? answer : ServerAnswer.NOT_ASKED, site.files());
         TurningPointSearch.Along along = new TurningPointSearch.Along(
                 goal.timeline(), goal.timeline() != null || goal.follow() == RecoveryGoal.Follow.LATEST, answer);
         RuntimeException first = null;

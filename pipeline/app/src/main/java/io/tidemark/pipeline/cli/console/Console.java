@@ -23,10 +23,10 @@ public final class Console {
     private static final String START_OF_LINE = "\r\033[K";
 
     // S_IFMT and S_IFIFO
- private static final int FILE_TYPE = 0xF000;
- private static final int FIFO = 0x1000;
+    private static final int FILE_TYPE = 0xF000;
+    private static final int FIFO = 0x1000;
 
- private final PrintStream plainOut;
+    private final PrintStream plainOut;
     private final PrintStream plainErr;
 
     private final Supplier<ClusterHints> hints;
@@ -97,7 +97,8 @@ public final class Console {
     }
 
     private static Sink sink(int descriptor, Map<String, String> environment) {
-        if (!isTerminal(descriptor)) { return isPipe(descriptor) ? Sink.PIPE : Sink.OTHER;
+        if (!isTerminal(descriptor)) {
+            return isPipe(descriptor) ? Sink.PIPE : Sink.OTHER;
         }
         boolean colour = environment.getOrDefault("NO_COLOR", "").isEmpty()
                 && !"dumb".equals(environment.getOrDefault("TERM", "dumb"));
@@ -187,9 +188,12 @@ public final class Console {
     }
 
     public boolean outIsTerminal() {
-        return outSink.isTerminal(); }
+        return outSink.isTerminal();
+    }
 
- public boolean outIsPipe() { return outSink == Sink.PIPE; }
+    public boolean outIsPipe() {
+        return outSink == Sink.PIPE;
+    }
 
     public boolean outIsColoured() {
         return outSink == Sink.COLOURED_TERMINAL;

@@ -70,7 +70,11 @@ final class DumpOptions {
     record Wanted(
             List<String> databases,
             List<WantedName> schemas,
-            OutOptions where, CopyScope scope, @Nullable Path pgDump, OwnCommand typed, RefusalHints wayOut) {}
+            OutOptions where,
+            CopyScope scope,
+            @Nullable Path pgDump,
+            OwnCommand typed,
+            RefusalHints wayOut) {}
 
     /**
      * What {@code --json} prints.
@@ -94,8 +98,6 @@ final class DumpOptions {
             Lsn end,
             long restoredBytes,
             @Json.IfPresent TurningPointText.@Nullable Report before) {}
-
-    
 
     List<WantedName> namedSchemas() {
         return schemas.stream()
@@ -133,11 +135,17 @@ final class DumpOptions {
         List<WantedName> chosen = chosenSchemas(wanted, asked.target, given.console());
         DatabaseExport.Run run = dryRun ? DatabaseExport.Run.DRY : DatabaseExport.Run.REAL;
         ExportOutput output = output(given, wanted);
-        Export export = chosen.isEmpty() ? new DatabaseExport(output, loadAs, run) : new SchemaExport(chosen, output, loadAs, run);
+        Export export = chosen.isEmpty()
+                ? new DatabaseExport(output, loadAs, run)
+                : new SchemaExport(chosen, output, loadAs, run);
         output.requireWritable();
         CommandContext context = dryRun
                 ? given
-                : wanted.where().besideTheRows(given, asked, "lead it into a pipe, or add --dry-run, which prints the commands for that");
+                : wanted.where()
+                        .besideTheRows(
+                                given,
+                                asked,
+                                "lead it into a pipe, or add --dry-run, which prints the commands for that");
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreSources sources = asked.sources(context)) {
             ScratchOptions.Aim aim = asked.aim(
@@ -154,7 +162,8 @@ final class DumpOptions {
                             export,
                             wanted.pgDump());
             DatabaseExport.Dumped dumped = done.dumped();
-            Result result = new Result(output.path(),
+            Result result = new Result(
+                    output.path(),
                     "custom",
                     dumped.database(),
                     dumped.content(),
@@ -193,17 +202,25 @@ final class DumpOptions {
     private ExportOutput output(CommandContext context, Wanted wanted) {
         if (dryRun && wanted.where().isStream()) {
             return new ExportStream(
-                    context.console().out().verbatim(), new ExportOutput.Plaintext(/* isAllowed= */ true, null), context.site().random());
+                    context.console().out().verbatim(),
+                    new ExportOutput.Plaintext(/* isAllowed= */ true, null),
+                    context.site().random());
         }
         return wanted.where()
-                .output(context, "this prints the commands for a pipe: "
-                        + wanted.typed().offer(List.of(new OwnCommand.Option("--out", "-"), new OwnCommand.Option(DRY_RUN, null))));
+                .output(
+                        context,
+                        "this prints the commands for a pipe: "
+                                + wanted.typed()
+                                        .offer(List.of(
+                                                new OwnCommand.Option("--out", "-"),
+                                                new OwnCommand.Option(DRY_RUN, null))));
     }
 
     private String commands(CommandContext context, Wanted wanted, @Nullable Path file, DumpOperation.Done done) {
         LoadCommands commands =
                 new LoadCommands(done.dumped().load(), PsqlCommand.words(context.cluster()), done.pgDump());
-        if (!dryRun || file != null) { return commands.text(file, null);
+        if (!dryRun || file != null) {
+            return commands.text(file, null);
         }
         if (!wanted.typed().canBeShown()) {
             throw new UsageError(

@@ -59,7 +59,7 @@ public final class ExtractCommand implements Verb {
     List<String> tables = List.of();
 
     @Mixin
- OutOptions where = new OutOptions();
+    OutOptions where = new OutOptions();
 
     @Option(
             names = "--database",
@@ -75,7 +75,9 @@ public final class ExtractCommand implements Verb {
     @Mixin
     DumpOptions dumping = new DumpOptions();
 
-    @Option(names = "--data-only", description = "Only the rows, for a table that still exists. The script adds those that are missing.")
+    @Option(
+            names = "--data-only",
+            description = "Only the rows, for a table that still exists. The script adds those that are missing.")
     boolean dataOnly;
 
     @Option(
@@ -85,8 +87,6 @@ public final class ExtractCommand implements Verb {
                     "For tables, a script for psql or CSV with a header; the default is csv for a file *.csv, and otherwise sql. A schema or a whole database has pg_dump's custom format.")
     @Nullable
     String format;
-
-    
 
     @Option(names = "--pg-dump", paramLabel = "FILE", description = "The program pg_dump, if it is not found.")
     @Nullable
@@ -136,7 +136,10 @@ public final class ExtractCommand implements Verb {
         }
         if (isForDump()) {
             undoing.requireUnused(Set.of());
-            dumping.run(context, asked, new DumpOptions.Wanted(named, schemas, where, scope(), pgDump(context), typed(), wayOut()));
+            dumping.run(
+                    context,
+                    asked,
+                    new DumpOptions.Wanted(named, schemas, where, scope(), pgDump(context), typed(), wayOut()));
             return ExitCode.DONE;
         }
         try {
@@ -160,7 +163,10 @@ public final class ExtractCommand implements Verb {
             throw new UsageError(
                     "--undo writes a script of its own, so --data-only, CSV, --load-as and --pg-dump have no meaning with it");
         }
-        undoing.run(context, asked, new UndoOptions.Wanted(named, names, where, scope(), typed(), wayOut(), dumping.dryRun));
+        undoing.run(
+                context,
+                asked,
+                new UndoOptions.Wanted(named, names, where, scope(), typed(), wayOut(), dumping.dryRun));
     }
 
     /** A file *.sql or *.csv shows that the user has forgotten --table, or expects a schema in a format that it cannot have. */
@@ -186,7 +192,8 @@ public final class ExtractCommand implements Verb {
             throw new UsageError(
                     "a schema is written in pg_dump's custom format, and not as a script or CSV",
                     (format == null ? "" : "leave --format out, and ") + "give --out "
-                            + ShellWord.of(WholeDatabaseHint.dumpBeside(where.out)) + "; or name single tables with --table");
+                            + ShellWord.of(WholeDatabaseHint.dumpBeside(where.out))
+                            + "; or name single tables with --table");
         }
         return isPossible && isCustom;
     }
@@ -216,7 +223,9 @@ public final class ExtractCommand implements Verb {
 
     private TableExport export(List<WantedName> names, ExportOutput output) {
         // The name has the same form as that of a schema with its database.
-        WantedName copy = dumping.loadAs == null ? null : OptionText.parsed("--load-as", dumping.loadAs, text -> WantedName.ofSchema(text, null));
+        WantedName copy = dumping.loadAs == null
+                ? null
+                : OptionText.parsed("--load-as", dumping.loadAs, text -> WantedName.ofSchema(text, null));
         return new TableExport(
                 names,
                 format(),
@@ -236,12 +245,17 @@ public final class ExtractCommand implements Verb {
                     "name the table, or add --undo to reverse a whole transaction. A whole database needs --format custom");
         }
         export(names, where.output(given, null)).output().requireWritable();
-        CommandContext context = where.besideTheRows(given, asked, "lead them into psql: add | psql -d DATABASE -1 -v ON_ERROR_STOP=1");
+        CommandContext context =
+                where.besideTheRows(given, asked, "lead them into psql: add | psql -d DATABASE -1 -v ON_ERROR_STOP=1");
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreSources sources = asked.sources(context)) {
             ScratchOptions.Aim aim = asked.aim(context, sources, named);
             RestoreRequest request = inDatabase(aim, context.console());
-            ExportOutput output = where.output(given, pipe(context, request.goal().databases().stream().findFirst().orElse(null)));
+            ExportOutput output = where.output(
+                    given,
+                    pipe(
+                            context,
+                            request.goal().databases().stream().findFirst().orElse(null)));
             ExtractOperation.Extracted done = new ExtractOperation(
                             context.site(), sources, rules, asked.audience(context), scope(), wayOut())
                     .run(request, export(names, output), aim.point(), pgDump(context));
@@ -251,7 +265,8 @@ public final class ExtractCommand implements Verb {
                         .json(new Result(
                                 done, aim.point() == null ? null : new TurningPointText(aim.point()).report()));
             } else {
-                new TableReport(done.exported(), context.cluster()).print(context.console().report(Weight.GOOD));
+                new TableReport(done.exported(), context.cluster())
+                        .print(context.console().report(Weight.GOOD));
                 if (!done.otherTables().isEmpty()) {
                     context.console()
                             .report(Weight.NEEDS_A_PERSON)
@@ -266,7 +281,8 @@ public final class ExtractCommand implements Verb {
     }
 
     private TableExport.Format format() {
-        String word = format != null ? format : where.out.toLowerCase(Locale.ROOT).endsWith(".csv") ? "csv" : "sql";
+        String word =
+                format != null ? format : where.out.toLowerCase(Locale.ROOT).endsWith(".csv") ? "csv" : "sql";
         return switch (word) {
             case "csv" -> TableExport.Format.CSV;
             case "sql" -> dataOnly ? TableExport.Format.DATA_ONLY : TableExport.Format.SQL;
@@ -282,6 +298,4 @@ public final class ExtractCommand implements Verb {
         }
         return request;
     }
-
-    
 }

@@ -50,7 +50,7 @@ final class LoadCommands {
                 (writer == null ? "" : words(writer) + " | ") + program("pg_restore") + " " + database(load.settings())
                         + (load.fitsOneTransaction() ? " --single-transaction" : " --exit-on-error")
                         + (load.role() == null ? "" : " --role=" + load.role())
- + (file == null ? "" : " " + word(file.toString()));
+                        + (file == null ? "" : " " + word(file.toString()));
         List<String> commands = new ArrayList<>();
         if (!load.createdb().isEmpty()) {
             commands.add(createdb);
@@ -67,8 +67,10 @@ final class LoadCommands {
 
     /** The role cannot log in, and goes again whether pg_restore succeeds or not. */
     private String asRole(String role, String pgRestore) {
-        return psql(List.of("CREATE ROLE " + role + " SUPERUSER")) + " &&\n" + INDENT + "{ " + pgRestore + "; loaded=$?\n" + INDENT
-                + psql(List.of("REASSIGN OWNED BY " + role + " TO CURRENT_USER", "DROP OWNED BY " + role, "DROP ROLE " + role))
+        return psql(List.of("CREATE ROLE " + role + " SUPERUSER")) + " &&\n" + INDENT + "{ " + pgRestore
+                + "; loaded=$?\n" + INDENT
+                + psql(List.of(
+                        "REASSIGN OWNED BY " + role + " TO CURRENT_USER", "DROP OWNED BY " + role, "DROP ROLE " + role))
                 + " && [ $loaded = 0 ]; }";
     }
 

@@ -27,7 +27,8 @@ final class OutOptions {
 
     @Option(
             names = "--allow-plaintext-file",
-            description = "Write the rows into a file even though pg_tde encrypts the cluster. The file is not encrypted. A pipe needs no option.")
+            description =
+                    "Write the rows into a file even though pg_tde encrypts the cluster. The file is not encrypted. A pipe needs no option.")
     boolean allowPlaintext;
 
     boolean isStream() {
@@ -36,10 +37,13 @@ final class OutOptions {
 
     /** @param instead the command that needs no file; null if there is none */
     ExportOutput output(CommandContext given, @Nullable String instead) {
-        ExportOutput.Plaintext plaintext =
-                new ExportOutput.Plaintext(allowPlaintext || (isStream() && given.console().outIsPipe()), instead);
+        ExportOutput.Plaintext plaintext = new ExportOutput.Plaintext(
+                allowPlaintext || (isStream() && given.console().outIsPipe()), instead);
         return isStream()
-                ? new ExportStream(given.console().out().verbatim(), plaintext, given.site().random())
+                ? new ExportStream(
+                        given.console().out().verbatim(),
+                        plaintext,
+                        given.site().random())
                 : new ExportFile(OptionText.path("--out", given.workingDirectory(), out), plaintext);
     }
 
@@ -48,10 +52,12 @@ final class OutOptions {
      *
      * @param database null if it is not known
      */
-    static @Nullable String pipe(CommandContext context, OwnCommand typed, @Nullable String database, UnaryOperator<String> psql) {
+    static @Nullable String pipe(
+            CommandContext context, OwnCommand typed, @Nullable String database, UnaryOperator<String> psql) {
         return typed.canBeShown()
                 ? typed.without("--json").offer(List.of(new OwnCommand.Option("--out", "-"))) + " | "
-                        + psql.apply(PsqlCommand.connection(context.cluster(), database == null ? "DATABASE" : database))
+                        + psql.apply(
+                                PsqlCommand.connection(context.cluster(), database == null ? "DATABASE" : database))
                 : null;
     }
 

@@ -17,7 +17,6 @@ import io.tidemark.pipeline.restore.time.TimeReader;
 import io.tidemark.pipeline.search.before.UndonePeriod;
 import io.tidemark.pipeline.search.before.UndoneStatement;
 import io.tidemark.pipeline.search.find.TimeWindow;
-import io.tidemark.pipeline.search.names.WantedName;
 import io.tidemark.pipeline.search.rows.TableRows;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -30,7 +29,11 @@ import picocli.CommandLine.Option;
 /** The options with which {@code extract --undo} takes a period, and the list of its transactions. */
 final class PeriodOptions {
 
-    @Option(names = "--from", paramLabel = "T", description = "With --undo and --table: reverse all transactions on these tables that were committed from this time on.")
+    @Option(
+            names = "--from",
+            paramLabel = "T",
+            description =
+                    "With --undo and --table: reverse all transactions on these tables that were committed from this time on.")
     @Nullable
     String from;
 
@@ -38,23 +41,40 @@ final class PeriodOptions {
     @Nullable
     String to;
 
-    @Option(names = "--leave-out", paramLabel = "XID", split = ",", description = "Transactions of the period that stay; may be repeated.")
+    @Option(
+            names = "--leave-out",
+            paramLabel = "XID",
+            split = ",",
+            description = "Transactions of the period that stay; may be repeated.")
     List<String> leftOut = List.of();
 
     /** A transaction of the period, as {@code --json} prints it. */
-    record Listed(long xid, Instant time, Lsn lsn, List<TableRows.Shown> tables, boolean undone, @Json.Hidden String what) {}
+    record Listed(
+            long xid,
+            Instant time,
+            Lsn lsn,
+            List<TableRows.Shown> tables,
+            boolean undone,
+            @Json.Hidden String what) {}
 
     boolean isAsked() {
         return from != null || to != null || !leftOut.isEmpty();
     }
 
     UndonePeriod.Found find(
-            CommandContext context, ScratchOptions asked, UndoOptions.Wanted wanted, RestoreSources sources, RestoreRequest request) {
+            CommandContext context,
+            ScratchOptions asked,
+            UndoOptions.Wanted wanted,
+            RestoreSources sources,
+            RestoreRequest request) {
         if (from == null || to == null || wanted.tables().isEmpty()) {
             throw new UsageError(
-                    "the undo of a period needs --from, --to and --table", "for example --undo --table shop.orders --from 02:00 --to 02:10");
+                    "the undo of a period needs --from, --to and --table",
+                    "for example --undo --table shop.orders --from 02:00 --to 02:10");
         }
-        if (asked.target.before != null || asked.target.latest || !(request.goal().target() instanceof RecoveryTarget.Latest)) {
+        if (asked.target.before != null
+                || asked.target.latest
+                || !(request.goal().target() instanceof RecoveryTarget.Latest)) {
             throw new UsageError("a period has no other target", "give either --from and --to, or --before or --xid");
         }
         TimeReader times = ScratchOptions.times(context);
@@ -65,11 +85,15 @@ final class PeriodOptions {
                     + TargetTime.print(begin, ZoneId.systemDefault()));
         }
         ServerProcess.requireUnprivileged();
-        String database = wanted.databases().stream().findFirst().orElse(null);
+
         return sources.period(
                 request,
                 new UndonePeriod(
-                        wanted.tables().stream().map(table -> new WantedName(table.what(), database, table.schema(), table.name())).toList(),
+                        wanted.tables().stream()
+                                .map(table -> wanted.databases().isEmpty()
+                                        ? table
+                                        : table.in(wanted.databases().get(0)))
+                                .toList(),
                         new TimeWindow(begin, end),
                         xids()),
                 UndoneStatement.Reach.SERVER);
@@ -78,7 +102,8 @@ final class PeriodOptions {
     /** The WAL has an ID without its epoch. */
     private Set<Long> xids() {
         return leftOut.stream()
-                .map(text -> OptionText.parsed("--leave-out", text, xid -> Long.parseUnsignedLong(xid.strip()) & 0xFFFF_FFFFL))
+                .map(text -> OptionText.parsed(
+                        "--leave-out", text, xid -> Long.parseUnsignedLong(xid.strip()) & 0xFFFF_FFFFL))
                 .collect(Collectors.toSet());
     }
 
@@ -91,15 +116,21 @@ final class PeriodOptions {
                         one.lsn(),
                         one.tables().stream().map(TableRows::shown).toList(),
                         !staying.contains(one.xid()),
-                        one.tables().stream().map(rows -> rows.table() + ": " + TableRows.counts(rows::of)).collect(Collectors.joining("; "))))
+                        one.tables().stream()
+                                .map(rows -> rows.table() + ": " + TableRows.counts(rows::of))
+                                .collect(Collectors.joining("; "))))
                 .toList();
     }
 
     static void print(List<Listed> listed, Output out) {
         TextTable table = new TextTable("time", "xid", "", "what");
         listed.forEach(one -> table.row(
-                TargetTime.print(one.time(), ZoneId.systemDefault()), Long.toString(one.xid()), one.undone() ? "undo" : "stays", one.what()));
+                TargetTime.print(one.time(), ZoneId.systemDefault()),
+                Long.toString(one.xid()),
+                one.undone() ? "undo" : "stays",
+                one.what()));
         table.print(out);
-        out.println(Plural.of(listed.stream().filter(Listed::undone).count(), "transaction") + " to undo. --leave-out XID,XID keeps single ones.");
+        out.println(Plural.of(listed.stream().filter(Listed::undone).count(), "transaction")
+                + " to undo. --leave-out XID,XID keeps single ones.");
     }
 }

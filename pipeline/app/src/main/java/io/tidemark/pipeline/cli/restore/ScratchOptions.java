@@ -124,7 +124,7 @@ final class ScratchOptions {
             RestoreSources sources,
             List<String> databases,
             UnaryOperator<UndoneStatement> purpose) {
-        
+
         RestoreRequest request = request(context, databases);
         UndoneStatement statement = target.before(times(context));
         TargetOptions.remarkOn(statement, context.console());
@@ -132,7 +132,7 @@ final class ScratchOptions {
         if (statement == null) {
             return new Aim(request, null);
         }
-        UndoneStatement searched = purpose.apply(statement);
+        UndoneStatement searched = purpose.apply(databases.size() == 1 ? statement.in(databases.get(0)) : statement);
         TurningPoint point = sources.turningPoint(
                 request, searched, yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
         if (!json) {

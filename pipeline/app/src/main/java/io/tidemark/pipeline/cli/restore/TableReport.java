@@ -33,7 +33,8 @@ record TableReport(TableExport.Exported done, ClusterSettings cluster) {
 
     void print(Output report) {
         List<String> lines = new ArrayList<>();
-        lines.add("extracted   " + Plural.of(done.rows(), "row") + " of " + done.tables().get(0)
+        lines.add("extracted   " + Plural.of(done.rows(), "row") + " of "
+                + done.tables().get(0)
                 + (done.tables().size() > 1 ? " and " + (done.tables().size() - 1) + " more" : "") + " in database "
                 + done.database() + ", " + OutOptions.place(done.file(), done.bytes()));
         notes().forEach(note -> lines.add("note        " + note));
@@ -53,14 +54,17 @@ record TableReport(TableExport.Exported done, ClusterSettings cluster) {
             notes.add("a CSV file moves no sequence; if one was reset since the target, use --format sql --data-only");
         }
         if (load.loadAs() != null) {
-            notes.add("the copy " + load.loadAs() + " has the columns, the rows and the key, and only its owner can read it. Drop it when you are done");
+            notes.add(
+                    "the copy " + load.loadAs()
+                            + " has the columns, the rows and the key, and only its owner can read it. Drop it when you are done");
         }
         if (load.droppedColumn() != null) {
-            notes.add(load.loadAs() == null
-                    ? "to give today's table the column again, run this command with --load-as NAME"
-                    : load.update() == null
-                            ? "the copy has no key by which an UPDATE could take the column's values"
-                            : "the last command, for a superuser, adds the column again with its values. Leave its ALTER TABLE out if the column is back already");
+            notes.add(
+                    load.loadAs() == null
+                            ? "to give today's table the column again, run this command with --load-as NAME"
+                            : load.update() == null
+                                    ? "the copy has no key by which an UPDATE could take the column's values"
+                                    : "the last command, for a superuser, adds the column again with its values. Leave its ALTER TABLE out if the column is back already");
         }
         return notes;
     }
@@ -80,7 +84,9 @@ record TableReport(TableExport.Exported done, ClusterSettings cluster) {
                                 + " that script fires no trigger, and puts each row into its own table. This file has the encoding "
                                 + done.encoding()
                         : "to add the rows to the table: " + psql(connection())
-                                + copy().map(statement -> " -c " + ShellWord.of(statement)).collect(Collectors.joining()) + " <" + file;
+                                + copy().map(statement -> " -c " + ShellWord.of(statement))
+                                        .collect(Collectors.joining())
+                                + " <" + file;
         };
     }
 
@@ -88,11 +94,13 @@ record TableReport(TableExport.Exported done, ClusterSettings cluster) {
     private Stream<String> copy() {
         String table = done.tables().get(0);
         List<String> columns = done.load().columns();
-        String guard = " DO " + SqlText.dollarQuoted("BEGIN IF EXISTS (TABLE " + table
-                + ") THEN RAISE $e$the table has rows and no key: use extract --data-only$e$; END IF; END");
+        String guard = " DO "
+                + SqlText.dollarQuoted("BEGIN IF EXISTS (TABLE " + table
+                        + ") THEN RAISE $e$the table has rows and no key: use extract --data-only$e$; END IF; END");
         return Stream.of(
                 TableExport.FOR_LOADING + (done.load().hasKey() ? "" : guard),
                 "COPY " + table + (columns.isEmpty() ? "" : " (" + String.join(", ", columns) + ")")
-                        + " FROM STDIN (FORMAT csv, HEADER, ENCODING " + done.encoding().toLowerCase(Locale.ROOT) + ")");
+                        + " FROM STDIN (FORMAT csv, HEADER, ENCODING "
+                        + done.encoding().toLowerCase(Locale.ROOT) + ")");
     }
 }

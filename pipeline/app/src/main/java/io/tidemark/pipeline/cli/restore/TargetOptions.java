@@ -59,10 +59,7 @@ final class TargetOptions {
     @Nullable
     String before;
 
-    @Option(
-            names = "--since",
-            paramLabel = "T",
-            description = "With --before: search only the WAL from this time on.")
+    @Option(names = "--since", paramLabel = "T", description = "With --before: search only the WAL from this time on.")
     @Nullable
     String since;
 

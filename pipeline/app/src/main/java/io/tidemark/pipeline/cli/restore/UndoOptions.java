@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code extract --undo}, and what it prints. */
 final class UndoOptions {
- static final String SKIP_CONFLICTS = "--skip-conflicts";
+    static final String SKIP_CONFLICTS = "--skip-conflicts";
+
     @Option(
             names = "--undo",
             description =
@@ -46,13 +47,15 @@ final class UndoOptions {
 
     @Option(
             names = SKIP_CONFLICTS,
- description = "With --undo or --data-only: the script leaves out rows that later work has touched. Otherwise it changes nothing then.")
+            description =
+                    "With --undo or --data-only: the script leaves out rows that later work has touched. Otherwise it changes nothing then.")
     boolean skipConflicts;
 
     @Option(
             names = "--column",
             paramLabel = "NAME",
-            description = "With --undo: set back only this column, in the updated rows; may be repeated. Inserts and deletes stay.")
+            description =
+                    "With --undo: set back only this column, in the updated rows; may be repeated. Inserts and deletes stay.")
     List<String> columns = List.of();
 
     @Mixin
@@ -84,7 +87,9 @@ final class UndoOptions {
             throw new UsageError("--skip-conflicts has no meaning without --undo or --data-only");
         }
         if (!columns.isEmpty() || period.isAsked()) {
-            throw new UsageError("--column, --from, --to and --leave-out have no meaning without --undo", "--time extracts what was there at a time");
+            throw new UsageError(
+                    "--column, --from, --to and --leave-out have no meaning without --undo",
+                    "--time extracts what was there at a time");
         }
     }
 
@@ -97,11 +102,13 @@ final class UndoOptions {
             requireTransaction(asked.target, wanted);
         }
         request(given, wanted, null).output().requireWritable();
-        CommandContext context =
-                wanted.isDryRun() ? given : wanted.where().besideTheRows(given, asked, "lead them into psql: add | psql -X -d DATABASE");
+        CommandContext context = wanted.isDryRun()
+                ? given
+                : wanted.where().besideTheRows(given, asked, "lead them into psql: add | psql -X -d DATABASE");
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreSources sources = asked.sources(context)) {
-            UndoOperation operation = new UndoOperation(context.site(), sources, rules, asked.audience(context), wanted.scope(), wanted.wayOut());
+            UndoOperation operation = new UndoOperation(
+                    context.site(), sources, rules, asked.audience(context), wanted.scope(), wanted.wayOut());
             Result result = period.isAsked()
                     ? ofPeriod(given, context, asked, wanted, operation)
                     : ofTransaction(given, context, asked, wanted, operation);
@@ -117,19 +124,30 @@ final class UndoOptions {
 
     /** @param restore null if it is not known yet */
     private Undo.Request request(CommandContext given, Wanted wanted, @Nullable RestoreRequest restore) {
-        String database = restore == null ? null : restore.goal().databases().stream().findFirst().orElse(null);
+        String database = restore == null
+                ? null
+                : restore.goal().databases().stream().findFirst().orElse(null);
         return new Undo.Request(
                 wanted.tables(),
                 columns.stream()
-                        .map(column -> String.valueOf(OptionText.parsed("--column", column, WantedName::ofDatabase).database()))
+                        .map(column -> String.valueOf(OptionText.parsed("--column", column, WantedName::ofDatabase)
+                                .database()))
                         .toList(),
                 conflicts(),
                 wanted.where().output(given, OutOptions.pipe(given, wanted.typed(), database, "psql -X "::concat)));
     }
 
-    private Result ofTransaction(CommandContext given, CommandContext context, ScratchOptions asked, Wanted wanted, UndoOperation operation) {
+    private Result ofTransaction(
+            CommandContext given,
+            CommandContext context,
+            ScratchOptions asked,
+            Wanted wanted,
+            UndoOperation operation) {
         ScratchOptions.Aim aim = asked.aim(
-                context, operation.sources(), wanted.databases(), statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
+                context,
+                operation.sources(),
+                wanted.databases(),
+                statement -> statement.with(UndoneStatement.Remedy.UNDO_SCRIPT));
         RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
         TurningPoint point = aim.point();
         return new Result(
@@ -143,18 +161,27 @@ final class UndoOptions {
                 null);
     }
 
-    private Result ofPeriod(CommandContext given, CommandContext context, ScratchOptions asked, Wanted wanted, UndoOperation operation) {
+    private Result ofPeriod(
+            CommandContext given,
+            CommandContext context,
+            ScratchOptions asked,
+            Wanted wanted,
+            UndoOperation operation) {
         RestoreRequest any = asked.request(context, wanted.databases());
         UndonePeriod.Found found = period.find(context, asked, wanted, operation.sources(), any);
         List<PeriodOptions.Listed> listed = period.listed(found);
         if (!asked.json) {
-            PeriodOptions.print(listed, wanted.isDryRun() ? context.console().text() : context.console().report(Weight.GOOD));
+            PeriodOptions.print(
+                    listed,
+                    wanted.isDryRun()
+                            ? context.console().text()
+                            : context.console().report(Weight.GOOD));
         }
         if (wanted.isDryRun()) {
             return new Result(null, null, listed);
         }
-        RestoreRequest request =
-                ExtractCommand.inDatabase(new ScratchOptions.Aim(RestoreSources.before(found.before(), any), found.before()), context.console());
+        RestoreRequest request = ExtractCommand.inDatabase(
+                new ScratchOptions.Aim(RestoreSources.before(found.before(), any), found.before()), context.console());
         return new Result(operation.run(request, found, request(given, wanted, request)), null, listed);
     }
 
@@ -172,12 +199,17 @@ final class UndoOptions {
         }
     }
 
-    private List<String> lines(Undo.Written done, @Nullable List<PeriodOptions.Listed> transactions, ClusterSettings cluster) {
+    private List<String> lines(
+            Undo.Written done, @Nullable List<PeriodOptions.Listed> transactions, ClusterSettings cluster) {
         List<String> lines = new ArrayList<>();
         lines.add("undo        "
                 + (transactions == null
                         ? "transaction " + done.xid()
-                        : Plural.of(transactions.stream().filter(PeriodOptions.Listed::undone).count(), "transaction"))
+                        : Plural.of(
+                                transactions.stream()
+                                        .filter(PeriodOptions.Listed::undone)
+                                        .count(),
+                                "transaction"))
                 + " in database " + done.database() + ", " + OutOptions.place(done.file(), done.bytes()));
         for (Undo.Table table : done.tables()) {
             lines.add("            " + table.table() + ": " + table.deleted() + " deleted rows to insert, "
@@ -203,7 +235,8 @@ final class UndoOptions {
                     "            psql -v merge_columns=on sets back the rows in which later work has changed only other columns");
         }
         Optional.ofNullable(done.file())
-                .ifPresent(file -> lines.add("next        psql -X " + PsqlCommand.connection(cluster, done.database()) + " -f " + ShellWord.of(file)));
+                .ifPresent(file -> lines.add("next        psql -X " + PsqlCommand.connection(cluster, done.database())
+                        + " -f " + ShellWord.of(file)));
         return lines;
     }
 

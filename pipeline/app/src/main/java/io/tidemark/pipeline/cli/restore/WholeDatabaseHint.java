@@ -19,22 +19,37 @@ import org.jspecify.annotations.Nullable;
  * @param from the beginning of an undone period; null for other rescues
  */
 record WholeDatabaseHint(
-        OwnCommand typed, String out, @Nullable TargetOptions undone, @Nullable String from) implements RefusalHints {
+        OwnCommand typed,
+        String out,
+        @Nullable TargetOptions undone,
+        @Nullable String from) implements RefusalHints {
     private static final String SUFFIX = "_before";
 
     @Override
     public String wholeDatabase(String database) {
         List<String> options = new ArrayList<>(
                 List.of("--database", database, "--load-as", copyOf(database), "--out", dumpBeside(out)));
-        OwnCommand kept = typed.withoutValuesOf("--table", "--schema", "--format", "--database", "--load-as", "--out", "--column", "--from", "--to", "--leave-out")
+        OwnCommand kept = typed.withoutValuesOf(
+                        "--table",
+                        "--schema",
+                        "--format",
+                        "--database",
+                        "--load-as",
+                        "--out",
+                        "--column",
+                        "--from",
+                        "--to",
+                        "--leave-out")
                 .without(flags("--data-only", "--undo", "--skip-conflicts"));
         // An undo stops before its transaction, and other rescues include it.
         if (undone != null && undone.xid != null) {
             kept = kept.without(flags("--exclusive"));
             options.add("--exclusive");
         }
-        if (from != null) { options.addAll(List.of("--time", from, "--exclusive")); }
- String command = typed.canBeShown()
+        if (from != null) {
+            options.addAll(List.of("--time", from, "--exclusive"));
+        }
+        String command = typed.canBeShown()
                 ? new ShownCommand(kept.words()).and(options.toArray()).toString()
                 : "run extract with the same target, and with only "
                         + options.stream().map(ShellWord::of).collect(Collectors.joining(" "));

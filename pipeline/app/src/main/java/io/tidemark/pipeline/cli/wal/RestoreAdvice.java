@@ -97,7 +97,9 @@ record RestoreAdvice(String brings, String command) {
     private static List<RestoreAdvice> changes(List<TableChange> changes, GlobalOptions options) {
         List<RestoreAdvice> advice = new ArrayList<>();
         for (RowChange.Kind kind : List.of(RowChange.Kind.DELETED, RowChange.Kind.UPDATED)) {
-            changes.stream().filter(change -> change.mostOf().contains(kind)).findFirst()
+            changes.stream()
+                    .filter(change -> change.mostOf().contains(kind))
+                    .findFirst()
                     .ifPresent(change -> advice.add(new RestoreAdvice(
                             "to restore to the moment before transaction "
                                     + change.rows().xid() + ", which "

@@ -35,7 +35,9 @@ final class CandidateQuestionTest {
             UndoneStatement.parse("delete from orders"),
             List.of(deleted(712, 1), deleted(711, 5000)),
             2,
-            List.of(), null, RemovedObjects::lsn);
+            List.of(),
+            null,
+            RemovedObjects::lsn);
 
     private static RemovedObjects deleted(long xid, long rows) {
         return new RemovedObjects(
@@ -77,7 +79,9 @@ final class CandidateQuestionTest {
                 candidates.statement().with(UndoneStatement.Remedy.UNDO_SCRIPT),
                 candidates.listed(),
                 2,
-                List.of(), null, RemovedObjects::lsn);
+                List.of(),
+                null,
+                RemovedObjects::lsn);
 
         assertThatThrownBy(() -> new CandidateQuestion(TestCommands.output(err), null).of(toUndo))
                 .isInstanceOfSatisfying(

@@ -39,7 +39,8 @@ final class LoadCommandsTest {
                 List.of(),
                 /* fitsOneTransaction= */ false,
                 List.of("B"),
-                List.of("boss"), null);
+                List.of("boss"),
+                null);
 
         assertThat(new LoadCommands(load, Map.of("user", "backup", "passfile", "/p"), Path.of("/nowhere/pg_dump"))
                         .text(Path.of("/shop.dump"), null))

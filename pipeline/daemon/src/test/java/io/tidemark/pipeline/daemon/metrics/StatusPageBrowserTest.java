@@ -175,7 +175,10 @@ final class StatusPageBrowserTest {
         assertThat(browser.texts(".row h2"))
                 .hasSize(20)
                 .startsWith(
-                        "FAIL search", "FAIL tickets", "FAIL payments", "FAIL warehouse-eu-central-1-reporting",
+                        "FAIL search",
+                        "FAIL tickets",
+                        "FAIL payments",
+                        "FAIL warehouse-eu-central-1-reporting",
                         "WARN mail",
                         "UNKNOWN geo",
                         "OK accounts");

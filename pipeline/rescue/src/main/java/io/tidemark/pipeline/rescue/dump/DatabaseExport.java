@@ -51,7 +51,7 @@ public record DatabaseExport(ExportOutput output, @Nullable String newName, Run 
     }
 
     /**
- * How a superuser loads the dump. The texts have the bytes of the catalogs, as {@link ServerEncoding#SQL_ASCII} decodes them.
+     * How a superuser loads the dump. The texts have the bytes of the catalogs, as {@link ServerEncoding#SQL_ASCII} decodes them.
      *
      * @param name of the database into which the dump is loaded
      * @param createdb the options of that program; empty if the database must exist
@@ -69,7 +69,8 @@ public record DatabaseExport(ExportOutput output, @Nullable String newName, Run 
             List<String> settings,
             boolean fitsOneTransaction,
             List<String> after,
-            List<String> superusers, @Nullable String role) {}
+            List<String> superusers,
+            @Nullable String role) {}
 
     /**
      * @param bytes 0 after a dry run
@@ -164,7 +165,8 @@ public record DatabaseExport(ExportOutput output, @Nullable String newName, Run 
                 encrypted.settings(),
                 definition.fitsOneTransaction(OBJECTS),
                 after,
-                definition.superusers(), null);
+                definition.superusers(),
+                null);
         List<String> roles =
                 definition.roles().stream().map(ServerEncoding::shown).toList();
         if (run == Run.DRY) {

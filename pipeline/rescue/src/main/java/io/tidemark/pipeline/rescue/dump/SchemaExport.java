@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
  * @param newName the name under which the only schema is loaded; null for its own
  */
 public record SchemaExport(
-        List<WantedName> schemas, ExportOutput output, @Nullable String newName, Run run) implements Export {
+        List<WantedName> schemas,
+        ExportOutput output,
+        @Nullable String newName,
+        Run run) implements Export {
     private static final String NAMES = "SELECT nspname FROM pg_namespace WHERE oid = ";
 
     /** pg_dump takes this privilege for granted, but a schema public that is made again does not have it. */
@@ -149,7 +152,8 @@ public record SchemaExport(
         List<String> attaching =
                 new ArrayList<>(newName == null ? new OuterParents(content).detach() : rename(content, newName, notes));
         if (newName == null) {
-            attaching.addAll(Publications.of(session, content.scope(), content.oids()).statements());
+            attaching.addAll(
+                    Publications.of(session, content.scope(), content.oids()).statements());
         }
         names(content).forEach(name -> options.add("--schema=" + quoted(name)));
         Load load = load(content, attaching, keys, notes);
@@ -164,7 +168,9 @@ public record SchemaExport(
 
     /** A copy beside the schema that holds pg_tde uses the extension there. No table names that schema. */
     private List<String> extensions(SchemaContent content) {
-        return content.extensions().stream().filter(name -> newName == null || !name.equals("pg_tde")).toList();
+        return content.extensions().stream()
+                .filter(name -> newName == null || !name.equals("pg_tde"))
+                .toList();
     }
 
     private static List<String> names(SchemaContent content) {
@@ -263,13 +269,18 @@ public record SchemaExport(
         Stream.of(attaching, content.texts(PUBLIC_USAGE + "(" + String.join(", ", content.oids()) + ")"))
                 .forEach(after::addAll);
         DatabaseDefinition database = new DatabaseDefinition(session);
-        boolean hasDefaults = !awaitList(session.rows(DEFAULT_PRIVILEGES + "defaclrole IN (SELECT oid FROM pg_roles WHERE rolsuper)")).isEmpty();
+        boolean hasDefaults = !awaitList(
+                        session.rows(DEFAULT_PRIVILEGES + "defaclrole IN (SELECT oid FROM pg_roles WHERE rolsuper)"))
+                .isEmpty();
         return new Load(
                 database.name(),
                 session.encoding().name(),
-                List.of(), hasDefaults ? List.of() : List.of(REQUIRE_NO_DEFAULTS), encrypted.settings(),
+                List.of(),
+                hasDefaults ? List.of() : List.of(REQUIRE_NO_DEFAULTS),
+                encrypted.settings(),
                 database.fitsOneTransaction("SELECT count(*) FROM pg_class WHERE " + content.scope()),
                 after.stream().map(database::bytesOf).toList(),
-                database.superusers(), hasDefaults ? ROLE_WITHOUT_DEFAULTS : null);
+                database.superusers(),
+                hasDefaults ? ROLE_WITHOUT_DEFAULTS : null);
     }
 }

@@ -79,7 +79,8 @@ record Definitions(List<String> userCode, List<String> attaching, ServerEncoding
      *
      * @param dependents statements that need the keys, and that rules and policies may need
      */
-    Parts arrange(DumpedSchema preData, DumpedSchema postData, Attach attach, Privileges privileges, String dependents) {
+    Parts arrange(
+            DumpedSchema preData, DumpedSchema postData, Attach attach, Privileges privileges, String dependents) {
         Predicate<Entry> attaches = entry ->
                 entry.type().endsWith(" ATTACH") && attaching.stream().anyMatch(text -> entry.contains(text, encoding));
         List<Entry> before = new ArrayList<>(

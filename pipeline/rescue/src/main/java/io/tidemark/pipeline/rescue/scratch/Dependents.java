@@ -145,12 +145,17 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
                                 value(row, 4),
                                 row.text(5)))),
                 Publications.of(session, "oid = ANY (" + ScriptText.relations(tables) + ")", List.of()),
- awaitList(session.rows(lost + String.format(Locale.ROOT, OTHERS, Publications.IS_MEMBER)).map(row -> value(row, 0))));
+                awaitList(session.rows(lost + String.format(Locale.ROOT, OTHERS, Publications.IS_MEMBER))
+                        .map(row -> value(row, 0))));
     }
 
     /** Returns descriptions of what the script brings back. */
     List<String> included() {
-        return Stream.of(views.stream().map(View::description), foreignKeys.stream().map(ForeignKey::description), publications.descriptions().stream()).flatMap(some -> some)
+        return Stream.of(
+                        views.stream().map(View::description),
+                        foreignKeys.stream().map(ForeignKey::description),
+                        publications.descriptions().stream())
+                .flatMap(some -> some)
                 .toList();
     }
 
@@ -178,7 +183,8 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
                     + ScriptText.SAFE_PATH.strip();
             String description = literal(view.description());
             String statements = definitions.text(
-                    dump.schema("--schema-only", List.of(view.name())).entries(), Privileges.of(session, List.of(view.name())));
+                    dump.schema("--schema-only", List.of(view.name())).entries(),
+                    Privileges.of(session, List.of(view.name())));
             script.append(ScriptText.block(String.format(
                     Locale.ROOT,
                     VIEW,
@@ -190,7 +196,7 @@ record Dependents(List<View> views, List<ForeignKey> foreignKeys, Publications p
                             : "")));
         }
         publications.statements().forEach(statement -> script.append(statement).append(";\n"));
- others.forEach(other -> script.append(ScriptText.block(
+        others.forEach(other -> script.append(ScriptText.block(
                 "BEGIN RAISE WARNING 'this script does not bring back: %', " + literal(other) + "; END")));
         return script.toString();
     }

@@ -17,7 +17,8 @@ import java.util.Locale;
 public record EnumLabels(List<String> values) {
 
     /** Gives the values their present labels again. */
-    public static final String BACK = ScriptText.block("BEGIN EXECUTE coalesce(current_setting('tidemark.labels', true), ''); END");
+    public static final String BACK =
+            ScriptText.block("BEGIN EXECUTE coalesce(current_setting('tidemark.labels', true), ''); END");
 
     private static final String USED = """
         WITH RECURSIVE used (oid) AS (
@@ -48,7 +49,8 @@ public record EnumLabels(List<String> values) {
      */
     public static EnumLabels of(PostgresConnection session, List<String> tables) {
         return new EnumLabels(awaitList(session.rows(String.format(Locale.ROOT, USED, ScriptText.relations(tables)))
-                .map(row -> "(" + literal(value(row, 0)) + ", " + value(row, 1) + ", " + literal(value(row, 2)) + ")")));
+                .map(row ->
+                        "(" + literal(value(row, 0)) + ", " + value(row, 1) + ", " + literal(value(row, 2)) + ")")));
     }
 
     /** Returns the statement that gives the values these labels. It needs the safe search path. */

@@ -78,7 +78,7 @@ public record ExportFile(Path path, Plaintext plaintext) implements ExportOutput
     }
 
     @Override
- public StoreFailed notWritten(Exception why) {
+    public StoreFailed notWritten(Exception why) {
         return new StoreFailed("cannot write '" + path + "': " + SystemWords.of(why), why);
     }
 }

@@ -82,7 +82,8 @@ public record ExportStream(PrintStream stream, Plaintext plaintext, SecureRandom
             for (byte[] next = in.readNBytes(BUFFER_BYTES); next.length > 0; next = in.readNBytes(BUFFER_BYTES)) {
                 stream.writeBytes(opening.update(next));
                 if (stream.checkError()) {
-                    throw new StoreFailed("the reader of standard output has ended before the script did; see its error");
+                    throw new StoreFailed(
+                            "the reader of standard output has ended before the script did; see its error");
                 }
             }
         }
@@ -91,6 +92,7 @@ public record ExportStream(PrintStream stream, Plaintext plaintext, SecureRandom
 
     @Override
     public StoreFailed notWritten(Exception why) {
-        return new StoreFailed("cannot write to the scratch directory or to standard output: " + SystemWords.of(why), why);
+        return new StoreFailed(
+                "cannot write to the scratch directory or to standard output: " + SystemWords.of(why), why);
     }
 }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param accident null for other targets
  */
-record LostRows(List<SourceTable> tables, RowProof proof, @Nullable RemovedObjects accident) {
+record LostRows(
+        List<SourceTable> tables, RowProof proof, @Nullable RemovedObjects accident) {
 
     /** Returns for each table with rows of its own how many it had at the target. */
     Map<String, Long> atTarget() {
@@ -36,16 +37,22 @@ record LostRows(List<SourceTable> tables, RowProof proof, @Nullable RemovedObjec
         Stream.ofNullable(accident).flatMap(one -> one.objects().stream()).forEach(one -> named.put(one.oid(), one));
         Map<String, Long> lost = new HashMap<>();
         for (SourceTable table : tables) {
-            RemovedObject.How how = named.containsKey(table.oid()) ? requireNonNull(named.get(table.oid())).how() : null;
+            RemovedObject.How how = named.containsKey(table.oid())
+                    ? requireNonNull(named.get(table.oid())).how()
+                    : null;
             // TRUNCATE ONLY leaves the children alone.
-            boolean hasLostAll = how == RemovedObject.How.DROPPED || (how == RemovedObject.How.TRUNCATED && !table.hasChildren());
-            boolean hasLostSome = table.members().stream().map(member -> named.get(member.oid())).anyMatch(one -> one != null && one.how().isOfRows());
+            boolean hasLostAll =
+                    how == RemovedObject.How.DROPPED || (how == RemovedObject.How.TRUNCATED && !table.hasChildren());
+            boolean hasLostSome = table.members().stream()
+                    .map(member -> named.get(member.oid()))
+                    .anyMatch(one -> one != null && one.how().isOfRows());
             for (SourceTable.Member member : table.members()) {
                 RemovedObject own = named.get(member.oid());
                 if (hasLostAll || (own != null && own.how() == RemovedObject.How.TRUNCATED)) {
                     lost.put(member.name(), proof.rows(member.oid()));
                 } else if (hasLostSome) {
-                    lost.put(member.name(), own != null && own.how() == RemovedObject.How.ROWS_DELETED ? own.rows() : 0);
+                    lost.put(
+                            member.name(), own != null && own.how() == RemovedObject.How.ROWS_DELETED ? own.rows() : 0);
                 }
             }
         }
@@ -64,7 +71,8 @@ record LostRows(List<SourceTable> tables, RowProof proof, @Nullable RemovedObjec
     /** Returns whether the table is still there after the accident, so that only its rows can be wanted. */
     boolean isOfRows() {
         return accident != null
-                && accident.objects().stream().noneMatch(one -> one.how() == RemovedObject.How.DROPPED || accident.isDatabase());
+                && accident.objects().stream()
+                        .noneMatch(one -> one.how() == RemovedObject.How.DROPPED || accident.isDatabase());
     }
 
     /**
@@ -77,8 +85,8 @@ record LostRows(List<SourceTable> tables, RowProof proof, @Nullable RemovedObjec
         List<String> spellings = typed == null ? List.of() : StoredNames.spellings(reader, typed);
         if (spellings.size() == 1
                 && tables.get(0).stored().stream()
-                        .allMatch(table -> awaitList(reader.rows(
-                                        "SELECT FROM ONLY " + table + " t WHERE num_nonnulls(t." + quoted(spellings.get(0)) + ") > 0 LIMIT 1"))
+                        .allMatch(table -> awaitList(reader.rows("SELECT FROM ONLY " + table
+                                        + " t WHERE num_nonnulls(t." + quoted(spellings.get(0)) + ") > 0 LIMIT 1"))
                                 .isEmpty())) {
             throw nothing("column " + typed + " has no values");
         }

@@ -30,7 +30,8 @@ record OuterConstraints(List<String> parents, List<String> copies) {
 
     /** Blocks. */
     static OuterConstraints of(PostgresConnection session, List<String> tables) {
-        List<QueryResult.Row> rows = awaitList(session.rows(String.format(Locale.ROOT, INHERITED, ScriptText.relations(tables))));
+        List<QueryResult.Row> rows =
+                awaitList(session.rows(String.format(Locale.ROOT, INHERITED, ScriptText.relations(tables))));
         return new OuterConstraints(
                 rows.stream().map(row -> value(row, 0)).distinct().toList(),
                 rows.stream().map(row -> value(row, 1)).toList());

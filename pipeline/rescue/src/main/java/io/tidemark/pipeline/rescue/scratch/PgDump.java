@@ -49,17 +49,15 @@ public record PgDump(Path program, ScratchServer server, String database, Server
     }
 
     /**
- * @param part an option that leaves the rows out, such as {@code --section=pre-data}
- * @param relations with their schemas, both always in double quotes
- */
+     * @param part an option that leaves the rows out, such as {@code --section=pre-data}
+     * @param relations with their schemas, both always in double quotes
+     */
     DumpedSchema schema(String part, List<String> relations) throws IOException {
         Path file = server.place().root().resolve("schema.sql");
-        
+
         finish(start(List.of(part), relations, Redirect.to(file.toFile())), NO_FILE);
         return DumpedSchema.parse(encoding.decode(WholeFile.LIST.bytes(file)));
     }
-
-    
 
     /**
      * Writes the custom format. The file must not be opened for appending: pg_dump goes back, and notes where each table begins.

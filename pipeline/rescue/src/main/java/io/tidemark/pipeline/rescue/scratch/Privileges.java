@@ -45,8 +45,9 @@ record Privileges(Map<String, String> expected) {
 
     /** Returns a statement that leaves some new relations to their owners alone. */
     static String clear(Collection<String> relations) {
-        return ScriptText.block("BEGIN PERFORM pg_temp.tidemark_revoke('TABLE ' || oid::regclass, relacl, relowner) FROM pg_class WHERE oid = ANY ("
-                + ScriptText.relations(List.copyOf(relations)) + "); END");
+        return ScriptText.block(
+                "BEGIN PERFORM pg_temp.tidemark_revoke('TABLE ' || oid::regclass, relacl, relowner) FROM pg_class WHERE oid = ANY ("
+                        + ScriptText.relations(List.copyOf(relations)) + "); END");
     }
 
     /** Returns the statements of pg_dump that grant the privileges, with what must come before and after them. */
@@ -54,7 +55,8 @@ record Privileges(Map<String, String> expected) {
         return clear(expected.keySet())
                 + grants
                 + ScriptText.block(expected.entrySet().stream()
-                        .map(one -> "PERFORM pg_temp.tidemark_require_privileges(" + literal(one.getKey()) + ", " + literal(one.getValue()) + ");\n")
+                        .map(one -> "PERFORM pg_temp.tidemark_require_privileges(" + literal(one.getKey()) + ", "
+                                + literal(one.getValue()) + ");\n")
                         .collect(Collectors.joining("", "BEGIN\n", "END")));
     }
 }

@@ -42,12 +42,16 @@ public record Publications(List<String> descriptions, List<String> statements) {
      * @param schemas their OIDs
      */
     public static Publications of(PostgresConnection session, String tables, List<String> schemas) {
-        List<QueryResult.Row> rows =
-                awaitList(session.rows(String.format(Locale.ROOT, MEMBERS, tables, IS_MEMBER, String.join(",", schemas))));
+        List<QueryResult.Row> rows = awaitList(
+                session.rows(String.format(Locale.ROOT, MEMBERS, tables, IS_MEMBER, String.join(",", schemas))));
         return new Publications(
-                rows.stream().map(row -> "the place in publication " + value(row, 0)).toList(),
                 rows.stream()
-                        .map(row -> "DO " + SqlText.dollarQuoted(String.format(Locale.ROOT, ADD, value(row, 0), value(row, 1), literal(value(row, 0)))))
+                        .map(row -> "the place in publication " + value(row, 0))
+                        .toList(),
+                rows.stream()
+                        .map(row -> "DO "
+                                + SqlText.dollarQuoted(String.format(
+                                        Locale.ROOT, ADD, value(row, 0), value(row, 1), literal(value(row, 0)))))
                         .toList());
     }
 }

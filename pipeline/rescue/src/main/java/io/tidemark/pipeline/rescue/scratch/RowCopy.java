@@ -37,7 +37,8 @@ final class RowCopy {
         this.session = session;
         this.pipe = server.place().root().resolve("rows");
         awaitDone(session.query("COPY (SELECT WHERE false) TO PROGRAM "
-                + literal("command -p mkfifo -m 600 " + ShellWord.of(server.place().data().relativize(pipe)))));
+                + literal("command -p mkfifo -m 600 "
+                        + ShellWord.of(server.place().data().relativize(pipe)))));
     }
 
     /**
@@ -47,12 +48,16 @@ final class RowCopy {
      * @param options what follows the destination
      */
     long copy(String source, String options, Form form, OutputStream out) throws IOException {
-        // While this process holds the pipe open for writing too, neither side waits for the other, and the reader sees no early end.
+        // While this process holds the pipe open for writing too, neither side waits for the other, and the reader sees
+        // no early end.
         try (FileChannel held = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 InputStream in = Channels.newInputStream(FileChannel.open(pipe, StandardOpenOption.READ))) {
             Mono<QueryResult> writing = session.query("COPY " + source + server.copyTo(pipe) + options)
                     .doFinally(any -> release(held));
-            return await(Mono.zip(sequential(() -> pass(in, form, out)).onErrorMap(IOException.class, UncheckedIOException::new), writing, (rows, any) -> rows));
+            return await(Mono.zip(
+                    sequential(() -> pass(in, form, out)).onErrorMap(IOException.class, UncheckedIOException::new),
+                    writing,
+                    (rows, any) -> rows));
         }
     }
 

@@ -33,8 +33,8 @@ record RowLoad(String table, List<String> sources, List<String> columns, String 
     static final long MODULUS = 1_000_000_000_000_000_000L;
 
     /** The digest of all rows of a query, in any order. */
-    static final String OF_ALL =
-            "mod(coalesce(sum(('x' || left(encode(" + OF_ROW + ", 'hex'), 15))::bit(60)::bigint), 0), " + MODULUS + ")::bigint";
+    static final String OF_ALL = "mod(coalesce(sum(('x' || left(encode(" + OF_ROW
+            + ", 'hex'), 15))::bit(60)::bigint), 0), " + MODULUS + ")::bigint";
 
     /**
      * A foreign key that can be deferred needs no order. Enum values have other hashes in another database, so the rows of such partitions go through
@@ -50,7 +50,11 @@ record RowLoad(String table, List<String> sources, List<String> columns, String 
             WHERE partstrat = 'h' AND opcname = 'enum_ops') THEN pg_partition_root(c.oid) END
         FROM named JOIN pg_class c USING (oid) WHERE relkind = 'r' ORDER BY n""";
 
-    private record Source(String name, String path, List<String> refersTo, @Nullable String parent) {}
+    private record Source(
+            String name,
+            String path,
+            List<String> refersTo,
+            @Nullable String parent) {}
 
     /**
      * Returns the loads of some tables, each after those that its foreign keys refer to. Blocks.
@@ -62,7 +66,9 @@ record RowLoad(String table, List<String> sources, List<String> columns, String 
         for (QueryResult.Row row : awaitList(session.rows(
                 String.format(Locale.ROOT, TABLES, ScriptText.relations(names), SearchPath.ofRole("c.relowner"))))) {
             String name = names.get(Integer.parseInt(value(row, 0)) - 1);
-            left.put(value(row, 0), new Source(name, value(row, 1), Arrays.asList(value(row, 2).split(" ", -1)), row.text(3)));
+            left.put(
+                    value(row, 0),
+                    new Source(name, value(row, 1), Arrays.asList(value(row, 2).split(" ", -1)), row.text(3)));
         }
         Map<String, List<Source>> ordered = new LinkedHashMap<>();
         while (!left.isEmpty()) {
@@ -70,7 +76,10 @@ record RowLoad(String table, List<String> sources, List<String> columns, String 
             next.values().removeIf(table -> table.refersTo().stream().anyMatch(left::containsKey));
             // Tables that refer to each other in a circle have no right order.
             next = next.isEmpty() ? new LinkedHashMap<>(left) : next;
-            next.values().forEach(table -> ordered.computeIfAbsent(Objects.requireNonNullElse(table.parent(), table.name()), any -> new ArrayList<>()).add(table));
+            next.values()
+                    .forEach(table -> ordered.computeIfAbsent(
+                                    Objects.requireNonNullElse(table.parent(), table.name()), any -> new ArrayList<>())
+                            .add(table));
             next.keySet().forEach(left::remove);
         }
         List<RowLoad> loads = new ArrayList<>();
@@ -78,7 +87,8 @@ record RowLoad(String table, List<String> sources, List<String> columns, String 
                 table,
                 sources.stream().map(Source::name).toList(),
                 SourceTable.columns(session, literal(table) + "::regclass"),
-                sources.get(0).path(), sources.get(0).parent() != null)));
+                sources.get(0).path(),
+                sources.get(0).parent() != null)));
         return loads;
     }
 
@@ -94,7 +104,10 @@ record RowLoad(String table, List<String> sources, List<String> columns, String 
                 OF_ALL.replace("@ENCODING@", reader.encoding().name()),
                 columns.stream().map("t."::concat).collect(Collectors.joining(", ")));
         return sources.stream()
-                .mapToLong(source -> Long.parseLong(value(await(reader.query("SELECT " + digest + " FROM ONLY " + source + " t")).single(), 0)))
+                .mapToLong(source -> Long.parseLong(value(
+                        await(reader.query("SELECT " + digest + " FROM ONLY " + source + " t"))
+                                .single(),
+                        0)))
                 .reduce(0, (sum, one) -> (sum + one) % MODULUS);
     }
 }

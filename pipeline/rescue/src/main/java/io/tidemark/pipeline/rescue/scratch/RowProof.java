@@ -43,7 +43,7 @@ public final class RowProof {
     private final String database;
     private final Map<String, List<Member>> trees = new LinkedHashMap<>();
     private final Map<String, Long> copied = new HashMap<>();
- private final Map<Long, Long> byOid = new HashMap<>();
+    private final Map<Long, Long> byOid = new HashMap<>();
 
     /** @param kind as in {@code pg_class.relkind} */
     private record Member(String name, String kind, boolean isExported) {}
@@ -69,7 +69,7 @@ public final class RowProof {
                         member.name(),
                         await(session.query("COPY " + member.name() + column + " TO '/dev/null'"))
                                 .affected());
- byOid.put(Long.valueOf(value(row, 6)), copied.getOrDefault(member.name(), 0L));
+                byOid.put(Long.valueOf(value(row, 6)), copied.getOrDefault(member.name(), 0L));
             }
         }
     }

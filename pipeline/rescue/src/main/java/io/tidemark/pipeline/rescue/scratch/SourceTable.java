@@ -91,7 +91,9 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
                         quoted(value(row, 0)) + "." + quoted(value(row, 1)),
                         value(row, 2),
                         value(row, 3),
-                        value(row, 4), Long.parseLong(value(row, 5)), value(row, 6).equals("t")))
+                        value(row, 4),
+                        Long.parseLong(value(row, 5)),
+                        value(row, 6).equals("t")))
                 .toList();
         if (members.isEmpty()) {
             throw new RefusedForSafety("a temporary table has no rows in a backup");
@@ -127,7 +129,9 @@ record SourceTable(String database, String name, List<Member> members, List<Stri
     /** Fails if an extension has made the table, because pg_dump writes no definition then. */
     void requireOwnDefinition() {
         if (members.stream().anyMatch(Member::isOfExtension)) {
-            throw new RefusedForSafety(name + " belongs to an extension, so no script can create it", "add --data-only, or --load-as NAME");
+            throw new RefusedForSafety(
+                    name + " belongs to an extension, so no script can create it",
+                    "add --data-only, or --load-as NAME");
         }
     }
 

@@ -47,7 +47,10 @@ public final class StoredNames {
     /** Does the same, with quotes where SQL needs them. */
     public static List<String> quotedSpellings(PostgresConnection session, String typed) {
         return spellings(session, typed).stream()
-                .map(name -> value(await(session.query("SELECT quote_ident(" + literal(name) + ")")).single(), 0))
+                .map(name -> value(
+                        await(session.query("SELECT quote_ident(" + literal(name) + ")"))
+                                .single(),
+                        0))
                 .toList();
     }
 

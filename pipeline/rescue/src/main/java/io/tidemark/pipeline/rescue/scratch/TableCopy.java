@@ -37,7 +37,8 @@ record TableCopy(SourceTable source, String name, List<TableKey> key) {
                 ? ofSource(session, source, "relnamespace::regnamespace")
                 : spelt(session, asked.schema());
         String name = schema + "." + spelt(session, asked.name());
-        if (!awaitList(session.rows("SELECT WHERE to_regclass(" + literal(name) + ") = " + source.oid())).isEmpty()) {
+        if (!awaitList(session.rows("SELECT WHERE to_regclass(" + literal(name) + ") = " + source.oid()))
+                .isEmpty()) {
             throw new UsageError("--load-as names the table itself", "choose another name, or leave --load-as out");
         }
         List<TableKey> key = source.hasChildren() ? List.of() : TableKey.of(session, Long.toString(source.oid()));
@@ -46,16 +47,25 @@ record TableCopy(SourceTable source, String name, List<TableKey> key) {
     }
 
     private static String spelt(PostgresConnection session, String typed) {
-        return StoredNames.quotedSpellings(session, typed).stream().findFirst()
+        return StoredNames.quotedSpellings(session, typed).stream()
+                .findFirst()
                 .orElseThrow(() -> new UsageError("--load-as: the database's encoding has no name '" + typed + "'"));
     }
 
     private static String ofSource(PostgresConnection session, SourceTable source, String expression) {
-        return value(await(session.query("SELECT " + expression + " FROM pg_class c WHERE oid = " + source.oid())).single(), 0);
+        return value(
+                await(session.query("SELECT " + expression + " FROM pg_class c WHERE oid = " + source.oid()))
+                        .single(),
+                0);
     }
 
     RowLoad load(PostgresConnection session) {
-        return new RowLoad(name, source.stored(), source.columns(), ofSource(session, source, SearchPath.ofRole("c.relowner")), /* isThroughParent= */ false);
+        return new RowLoad(
+                name,
+                source.stored(),
+                source.columns(),
+                ofSource(session, source, SearchPath.ofRole("c.relowner")),
+                /* isThroughParent= */ false);
     }
 
     /** Returns the statements that make the empty table. */
@@ -66,11 +76,13 @@ record TableCopy(SourceTable source, String name, List<TableKey> key) {
                     + ") IS NULL THEN 'text' ELSE " + literal(value(column, 1) + value(column, 2)) + " END");
         }
         if (!key.isEmpty()) {
-            parts.add(literal(key.stream().map(TableKey::name).collect(Collectors.joining(", ", "PRIMARY KEY (", ")"))));
+            parts.add(
+                    literal(key.stream().map(TableKey::name).collect(Collectors.joining(", ", "PRIMARY KEY (", ")"))));
         }
         return EnforcedEncryption.BEFORE_A_TABLE
-                + ScriptText.block("BEGIN EXECUTE " + literal("CREATE TABLE " + name + " (") + " || array_to_string(ARRAY["
-                        + String.join(",\n    ", parts) + "]::text[], ', ') || ')" + (source.isEncrypted() ? " USING tde_heap" : "") + "'; END")
+                + ScriptText.block("BEGIN EXECUTE " + literal("CREATE TABLE " + name + " (")
+                        + " || array_to_string(ARRAY[" + String.join(",\n    ", parts) + "]::text[], ', ') || ')"
+                        + (source.isEncrypted() ? " USING tde_heap" : "") + "'; END")
                 + EnforcedEncryption.withoutNeedlessAlter(
                         "ALTER TABLE " + name + " OWNER TO " + ofSource(session, source, "relowner::regrole") + ";\n")
                 + Privileges.clear(List.of(name));
@@ -90,17 +102,26 @@ record TableCopy(SourceTable source, String name, List<TableKey> key) {
                 .map(SqlText::literal)
                 .collect(Collectors.joining(", ", "attname = ANY (ARRAY[", "]::name[])"));
         return columns(session, named).stream()
-                .filter(column -> !key.isEmpty() && key.stream().map(TableKey::name).noneMatch(value(column, 0)::equals))
+                .filter(column ->
+                        !key.isEmpty() && key.stream().map(TableKey::name).noneMatch(value(column, 0)::equals))
                 .findFirst()
                 .map(column -> {
                     // The sequence of a serial column was dropped with it.
-                    Optional<String> byDefault = Optional.ofNullable(column.text(3)).filter(text -> !text.contains("nextval("));
-                    return "SET LOCAL session_replication_role = replica; ALTER TABLE " + table + " ADD COLUMN " + value(column, 0) + " "
+                    Optional<String> byDefault =
+                            Optional.ofNullable(column.text(3)).filter(text -> !text.contains("nextval("));
+                    return "SET LOCAL session_replication_role = replica; ALTER TABLE " + table + " ADD COLUMN "
+                            + value(column, 0) + " "
                             + value(column, 1) + value(column, 2)
-                            + byDefault.map(text -> " DEFAULT " + text + (value(column, 4).equals("t") ? " NOT NULL" : "")).orElse("")
-                            + "; UPDATE " + table + " t SET " + value(column, 0) + " = was." + value(column, 0) + " FROM " + name + " was WHERE "
+                            + byDefault
+                                    .map(text -> " DEFAULT " + text
+                                            + (value(column, 4).equals("t") ? " NOT NULL" : ""))
+                                    .orElse("")
+                            + "; UPDATE " + table + " t SET " + value(column, 0) + " = was." + value(column, 0)
+                            + " FROM " + name + " was WHERE "
                             + key.stream()
-                                    .map(part -> "t." + part.name() + " " + part.equality().replace("OPERATOR(pg_catalog.=)", "=") + " was." + part.name())
+                                    .map(part -> "t." + part.name() + " "
+                                            + part.equality().replace("OPERATOR(pg_catalog.=)", "=") + " was."
+                                            + part.name())
                                     .collect(Collectors.joining(" AND "));
                 });
     }

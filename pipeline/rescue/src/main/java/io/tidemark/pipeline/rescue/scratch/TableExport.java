@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param loadAs the name under which the only table comes back; null for its own
  */
 public record TableExport(
-        List<WantedName> tables, Format format, ExportOutput output, ScriptFrame.Conflicts conflicts, @Nullable CopyName loadAs) {
+        List<WantedName> tables,
+        Format format,
+        ExportOutput output,
+        ScriptFrame.Conflicts conflicts,
+        @Nullable CopyName loadAs) {
 
     /** @param schema null for that of the table */
     public record CopyName(@Nullable String schema, String name) {}
     /** Without these settings, the database that loads a file could read some values differently. */
     public static final String FOR_LOADING = "SET array_nulls = on; SET xmloption = content;";
-
-    
 
     /** What the file contains. */
     public enum Format {
@@ -47,7 +49,8 @@ public record TableExport(
      * @param encoding of the file, as PostgreSQL calls it
      * @param storedNames the tables as a session of the scratch server must spell them
      */
-    public record Exported(@Nullable Path file,
+    public record Exported(
+            @Nullable Path file,
             Format format,
             String database,
             List<String> tables,
@@ -123,7 +126,8 @@ public record TableExport(
         }
         if (loadAs != null && (tables.size() > 1 || format != Format.SQL)) {
             throw new UsageError(
-                    "--load-as makes one new table, so it takes one --table, and neither --data-only nor CSV", "run the command for each");
+                    "--load-as makes one new table, so it takes one --table, and neither --data-only nor CSV",
+                    "run the command for each");
         }
     }
 
@@ -137,7 +141,8 @@ public record TableExport(
      * @param pgDump null unless it is {@linkplain #needsPgDump needed}
      * @param accident what {@code --before} has found; null for other targets
      */
-    public Exported run(ScratchServer server, @Nullable String database, @Nullable Path pgDump, @Nullable RemovedObjects accident) {
+    public Exported run(
+            ScratchServer server, @Nullable String database, @Nullable Path pgDump, @Nullable RemovedObjects accident) {
         SourceTable first =
                 SourceTable.find(server, database == null ? server.databases() : List.of(database), tables.get(0));
         List<SourceTable> all = Stream.concat(

@@ -125,13 +125,20 @@ final class TableScript {
     private long written;
 
     /** @param lost how many of the rows the accident has removed; null if that is not known */
-    record Counted(RowLoad load, long rows, long digest, @Nullable Long lost) {}
+    record Counted(
+            RowLoad load, long rows, long digest, @Nullable Long lost) {}
 
     /** @param isEncrypted whether the script must keep rows out of unencrypted files */
     record Choices(ScriptFrame.Conflicts conflicts, boolean isEncrypted, LargeObjects objects) {}
 
     /** @param tables with their schemas, both always in double quotes */
-    TableScript(PostgresConnection session, List<String> tables, List<Counted> loads, Choices choices, RowCopy copy, OutputStream out) {
+    TableScript(
+            PostgresConnection session,
+            List<String> tables,
+            List<Counted> loads,
+            Choices choices,
+            RowCopy copy,
+            OutputStream out) {
         this.session = session;
         this.tables = tables;
         this.loads = loads;
@@ -172,7 +179,8 @@ final class TableScript {
         Definitions definitions = Definitions.of(session, tables);
         OuterConstraints outer = OuterConstraints.of(session, tables);
         // An index that is built from rows sorts them in a temporary file, which pg_tde does not encrypt.
-        boolean keysFirst = choices.isEncrypted() || loads.stream().anyMatch(one -> one.load().isThroughParent());
+        boolean keysFirst = choices.isEncrypted()
+                || loads.stream().anyMatch(one -> one.load().isThroughParent());
         Definitions.Parts parts = definitions.arrange(
                 dump.schema("--section=pre-data", tables),
                 dump.schema("--section=post-data", tables),
@@ -180,7 +188,8 @@ final class TableScript {
                 Privileges.of(session, tables),
                 dependents.script(session, dump, definitions));
         begin();
-        if (!awaitList(session.rows(String.format(Locale.ROOT, PARTITIONED, ScriptText.relations(tables)))).isEmpty()) {
+        if (!awaitList(session.rows(String.format(Locale.ROOT, PARTITIONED, ScriptText.relations(tables))))
+                .isEmpty()) {
             append(EnforcedEncryption.BEFORE_PARTITIONS);
         }
         append(outer.drop() + parts.before() + ScriptText.SAFE_PATH + outer.dropCopies());
@@ -192,14 +201,19 @@ final class TableScript {
     }
 
     private void begin() throws IOException {
-        List<String> paths = loads.stream().map(one -> one.load().path()).distinct().toList();
+        List<String> paths =
+                loads.stream().map(one -> one.load().path()).distinct().toList();
         append(String.format(Locale.ROOT, BEGIN, session.encoding().name())
                 + choices.conflicts().variable()
                 + ScriptFrame.variable("add_missing", "off")
                 + ScriptFrame.variable("work_mem", "1GB")
                 + ScriptFrame.UNFINISHED
                 + ScriptFrame.SETTINGS
-                + String.format(Locale.ROOT, SESSION, ScriptText.KEPT_PATH, literal(paths.isEmpty() ? "public" : String.join(", ", paths)))
+                + String.format(
+                        Locale.ROOT,
+                        SESSION,
+                        ScriptText.KEPT_PATH,
+                        literal(paths.isEmpty() ? "public" : String.join(", ", paths)))
                 + EnforcedEncryption.AT_THE_BEGINNING
                 + ScriptFrame.functions()
                 + ScriptFrame.resource(TableScript.class, "load.sql")
@@ -221,7 +235,8 @@ final class TableScript {
                 Locale.ROOT,
                 BEFORE_ROWS,
                 relations,
-                NotValidConstraints.variables("tidemark", "SELECT unnest(" + relations + ")", "current_setting('is_superuser') <> 'on'"),
+                NotValidConstraints.variables(
+                        "tidemark", "SELECT unnest(" + relations + ")", "current_setting('is_superuser') <> 'on'"),
                 ScriptText.PATH_FOR_ROWS));
         awaitDone(session.query("BEGIN; " + ScriptFrame.SETTINGS));
         for (Counted one : loads) {
@@ -230,7 +245,8 @@ final class TableScript {
         awaitDone(session.query("COMMIT"));
         append(ScriptText.SAFE_PATH + CONFLICTS);
         choices.objects().write(session, out);
-        append(ScriptText.PATH_FOR_ROWS + checks + ":tidemark_enable\n" + addConstraints("tidemark") + ScriptText.SAFE_PATH);
+        append(ScriptText.PATH_FOR_ROWS + checks + ":tidemark_enable\n" + addConstraints("tidemark")
+                + ScriptText.SAFE_PATH);
     }
 
     static String addConstraints(String prefix) {
@@ -266,7 +282,9 @@ final class TableScript {
     }
 
     private void end() throws IOException {
-        append(EnumLabels.BACK + EnforcedEncryption.AT_THE_END + String.format(Locale.ROOT, END, ScriptText.KEPT_PATH, ScriptFrame.FINISHED));
+        append(EnumLabels.BACK
+                + EnforcedEncryption.AT_THE_END
+                + String.format(Locale.ROOT, END, ScriptText.KEPT_PATH, ScriptFrame.FINISHED));
     }
 
     private void append(String text) throws IOException {

@@ -40,19 +40,29 @@ final class TableWriting {
     private List<String> existing = List.of();
     private ServerEncoding encoding;
 
-    TableWriting(TableExport asked, ScratchServer server, PostgresConnection session, List<SourceTable> all, @Nullable RemovedObjects accident)
+    TableWriting(
+            TableExport asked,
+            ScratchServer server,
+            PostgresConnection session,
+            List<SourceTable> all,
+            @Nullable RemovedObjects accident)
             throws IOException {
         this.asked = asked;
         this.server = server;
         this.session = session;
         this.all = all;
         this.first = all.get(0);
-        this.names = all.stream().flatMap(table -> table.members().stream()).map(SourceTable.Member::name).distinct().toList();
+        this.names = all.stream()
+                .flatMap(table -> table.members().stream())
+                .map(SourceTable.Member::name)
+                .distinct()
+                .toList();
         server.requireFilesOf(session, names);
         this.proof = new RowProof(session, first.database(), names);
         this.lost = new LostRows(all, proof, accident);
         this.copy = asked.loadAs() == null ? null : TableCopy.of(session, first, asked.loadAs());
-        this.objects = LargeObjects.of(session, all.stream().flatMap(table -> table.stored().stream()).toList(), server);
+        this.objects = LargeObjects.of(
+                session, all.stream().flatMap(table -> table.stored().stream()).toList(), server);
         this.dependents = asked.needsPgDump() ? Dependents.of(session, names) : Dependents.NONE;
         this.encoding = session.encoding();
     }
@@ -77,7 +87,16 @@ final class TableWriting {
             TableExport.Load load = load();
             List<String> shown = shown(names);
             return new TableExport.Exported(
-                    asked.output().path(), asked.format(), first.database(), shown, proof.rows(), draft.publish(), encoding.name(), besides, load, names);
+                    asked.output().path(),
+                    asked.format(),
+                    first.database(),
+                    shown,
+                    proof.rows(),
+                    draft.publish(),
+                    encoding.name(),
+                    besides,
+                    load,
+                    names);
         }
     }
 
@@ -99,18 +118,27 @@ final class TableWriting {
             proof.require(reader);
         });
         if (proof.rows() == 0 && (!asked.needsPgDump() || lost.isOfRows())) {
-            throw LostRows.nothing(StoredNames.shown(session, first.name()) + (all.size() > 1 ? " and the other tables have" : " has") + " no rows");
+            throw LostRows.nothing(StoredNames.shown(session, first.name())
+                    + (all.size() > 1 ? " and the other tables have" : " has") + " no rows");
         }
         return counted;
     }
 
     private static long sum(RowLoad load, Map<String, Long> rows) {
-        return load.sources().stream().mapToLong(source -> rows.getOrDefault(source, 0L)).sum();
+        return load.sources().stream()
+                .mapToLong(source -> rows.getOrDefault(source, 0L))
+                .sum();
     }
 
-    private long writeScript(List<TableScript.Counted> loads, @Nullable Path pgDump, RowCopy rows, OutputStream out) throws IOException {
+    private long writeScript(List<TableScript.Counted> loads, @Nullable Path pgDump, RowCopy rows, OutputStream out)
+            throws IOException {
         TableScript script = new TableScript(
-                session, names, loads, new TableScript.Choices(asked.conflicts(), all.stream().anyMatch(SourceTable::isEncrypted), objects), rows, out);
+                session,
+                names,
+                loads,
+                new TableScript.Choices(asked.conflicts(), all.stream().anyMatch(SourceTable::isEncrypted), objects),
+                rows,
+                out);
         if (copy != null) {
             script.writeCopy(copy);
         } else if (pgDump != null) {
@@ -131,7 +159,8 @@ final class TableWriting {
         String columns = first.columns().isEmpty() ? "" : " (" + String.join(", ", first.columns()) + ")";
         encoding = fitsUtf8(columns) ? ServerEncoding.UTF8 : encoding;
         String options = " (FORMAT csv, ENCODING '" + encoding.name() + "'";
-        String header = first.columns().stream().map(column -> "NULL AS " + column).collect(Collectors.joining(", "));
+        String header =
+                first.columns().stream().map(column -> "NULL AS " + column).collect(Collectors.joining(", "));
         long lines = rows.copy("(SELECT " + header + " WHERE false)", options + ", HEADER)", RowCopy.Form.CSV, out);
         for (String table : first.stored()) {
             lines += rows.copy(table + columns, options + ")", RowCopy.Form.CSV, out);
@@ -145,7 +174,9 @@ final class TableWriting {
             return encoding.name().equals(ServerEncoding.UTF8.name());
         }
         try {
-            first.stored().forEach(table -> awaitDone(session.query("COPY " + table + columns + " TO '/dev/null' (FORMAT csv, HEADER, ENCODING 'UTF8')")));
+            first.stored()
+                    .forEach(table -> awaitDone(session.query(
+                            "COPY " + table + columns + " TO '/dev/null' (FORMAT csv, HEADER, ENCODING 'UTF8')")));
             return true;
         } catch (PostgresFailed failure) {
             if (StoredNames.hasNoEquivalent(failure)) {
@@ -162,7 +193,9 @@ final class TableWriting {
                 shown(dependents.included()),
                 shown(leftOut),
                 isCsv
-                        ? shown(awaitList(session.rows(String.format(Locale.ROOT, ON_INSERT, ScriptText.relations(names))).map(row -> value(row, 0))))
+                        ? shown(awaitList(
+                                session.rows(String.format(Locale.ROOT, ON_INSERT, ScriptText.relations(names)))
+                                        .map(row -> value(row, 0))))
                         : List.of(),
                 RowSecurity.forced(session, existing),
                 isCsv && first.hasChildren());
@@ -177,7 +210,10 @@ final class TableWriting {
                 lost.column().orElse(null),
                 made == null
                         ? null
-                        : lost.column().flatMap(column -> made.columnBack(session, column)).map(text -> StoredNames.shown(session, text)).orElse(null));
+                        : lost.column()
+                                .flatMap(column -> made.columnBack(session, column))
+                                .map(text -> StoredNames.shown(session, text))
+                                .orElse(null));
     }
 
     private List<String> shown(List<String> texts) {

@@ -15,7 +15,7 @@ final class WrittenRows {
     private WrittenRows() {}
 
     /** Each row is one line, between {@code COPY … FROM stdin;} and {@code \.}. Rows whose end is missing do not count. */
- static long inScript(InputStream in) throws IOException {
+    static long inScript(InputStream in) throws IOException {
         Script script = new Script();
         byte[] buffer = new byte[BUFFER_BYTES];
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {

@@ -133,7 +133,8 @@ public record LoggedTransaction(
         found.between().forEach(one -> stays.put(one.lsn(), true));
         Set<Long> xids = new HashSet<>();
         Set<Long> staying = new HashSet<>();
-        for (WalSegmentName segment : stays.keySet().stream().map(log::segmentAt).distinct().toList()) {
+        for (WalSegmentName segment :
+                stays.keySet().stream().map(log::segmentAt).distinct().toList()) {
             awaitDone(log.records(segment, record -> {
                 Boolean own = stays.get(record.start().lsn());
                 if (own != null) {
@@ -144,11 +145,18 @@ public record LoggedTransaction(
             }));
         }
         trail.followDeletes();
-        return read(plan, found.undone().get(0).xid(), stays.lastKey(), xids, trail, new Period(found.undone().size(), staying));
+        return read(
+                plan,
+                found.undone().get(0).xid(),
+                stays.lastKey(),
+                xids,
+                trail,
+                new Period(found.undone().size(), staying));
     }
 
     private static LoggedTransaction read(
-            RestorePlan plan, long xid, Lsn commit, Set<Long> xids, @Nullable RowTrail trail, @Nullable Period period) { ReplayedLog log = plan.draft().log();
+            RestorePlan plan, long xid, Lsn commit, Set<Long> xids, @Nullable RowTrail trail, @Nullable Period period) {
+        ReplayedLog log = plan.draft().log();
         Lsn redo = plan.draft().backup().redo();
         long least = Collections.min(xids);
         long greatest = Collections.max(xids);
@@ -210,15 +218,18 @@ public record LoggedTransaction(
                     }
                 }));
             } catch (RuntimeException unread) {
-                if (Unreadable.isDamagedOrMissing(unread) || Unreadable.isDamagedOrWithoutKey(unread)) { return false;
+                if (Unreadable.isDamagedOrMissing(unread) || Unreadable.isDamagedOrWithoutKey(unread)) {
+                    return false;
                 }
                 throw unread;
             }
-            if (areOlder.equals(Set.of(true))) { return true;
+            if (areOlder.equals(Set.of(true))) {
+                return true;
             }
             segments.addFirst(segment);
         }
-        return true; }
+        return true;
+    }
 
     /** The checkpoint with which the backup begins has the next ID that was free then. */
     private static boolean beganAfterBackup(RestorePlan plan, long xid) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowPairs implements AutoCloseable {
     /** Sets a new version without a known origin apart from an old one that had the same place. */
- private static final long WITHOUT_ORIGIN = 1L << 62;
+    private static final long WITHOUT_ORIGIN = 1L << 62;
 
- private final UndoScript script;
+    private final UndoScript script;
     private final LostObjects objects;
     private final NumberMap origins;
     private final boolean pairsByKey;
@@ -72,9 +72,13 @@ final class RowPairs implements AutoCloseable {
             UndoScript script,
             LostObjects objects,
             LoggedTransaction transaction,
-            RowTrail trail, NumberMap origins, @Nullable RowChains chains, Set<String> columns, Path directory) {
- this.chains = chains;
- this.columns = columns;
+            RowTrail trail,
+            NumberMap origins,
+            @Nullable RowChains chains,
+            Set<String> columns,
+            Path directory) {
+        this.chains = chains;
+        this.columns = columns;
         this.script = script;
         this.objects = objects;
         this.origins = origins;
@@ -97,7 +101,7 @@ final class RowPairs implements AutoCloseable {
         long origin = origins.get(place);
         boolean isByKey = origin == RowTrail.INSERTED && pairsByKey;
         UUID pair = isByKey ? identity : new UUID(0, origin > 0 ? origin : place | WITHOUT_ORIGIN);
- noteShared(UndoScript.Side.NEW, place, pair);
+        noteShared(UndoScript.Side.NEW, place, pair);
         script.row(counts.number, UndoScript.Side.NEW, pair, null, line);
         counts.inserted++;
         counts.unexplained += origin == RowTrail.INSERTED ? 0 : 1;
@@ -115,7 +119,7 @@ final class RowPairs implements AutoCloseable {
         boolean isFollowed = positions.get(place) != NumberMap.NONE;
         UUID pair = isFollowed ? new UUID(0, place) : identity;
         noteShared(UndoScript.Side.OLD, place, pair);
- long position = positions.get(pair.getLeastSignificantBits());
+        long position = positions.get(pair.getLeastSignificantBits());
         if (position == NumberMap.NONE) {
             script.row(counts.number, UndoScript.Side.OLD, pair, null, line);
             counts.deleted++;
@@ -202,7 +206,9 @@ final class RowPairs implements AutoCloseable {
                 .sorted(Comparator.comparing(counts -> counts.table.oid()))
                 .map(counts -> new Undo.Table(
                         ServerEncoding.shown(counts.table.name()),
-                        columns.isEmpty() ? counts.deleted : 0, counts.updated, columns.isEmpty() ? counts.inserted : 0,
+                        columns.isEmpty() ? counts.deleted : 0,
+                        counts.updated,
+                        columns.isEmpty() ? counts.inserted : 0,
                         counts.table.columns().stream()
                                 .filter(counts.changed::contains)
                                 .map(ServerEncoding::shown)

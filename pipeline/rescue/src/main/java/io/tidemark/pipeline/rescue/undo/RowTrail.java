@@ -110,7 +110,8 @@ public final class RowTrail implements AutoCloseable {
             step(record, place(old, main.getShort(OLD_LINE_AT)), place(page, main.getShort(NEW_LINE_AT)));
         } else if (change.kind() == RowChange.Kind.DELETED && followsDeletes) {
             step(record, place(page, main.getShort(OLD_LINE_AT)), DELETED);
-        } else if (change.kind() == RowChange.Kind.INSERTED && record.resourceManager().equals(RmgrId.HEAP)) {
+        } else if (change.kind() == RowChange.Kind.INSERTED
+                && record.resourceManager().equals(RmgrId.HEAP)) {
             step(record, INSERTED, place(page, main.getShort(0)));
         } else if (change.kind() == RowChange.Kind.INSERTED) {
             boolean isNewPage = (record.operation() & MAKES_THE_PAGE) != 0;
@@ -120,7 +121,10 @@ public final class RowTrail implements AutoCloseable {
         }
     }
 
-    private void step(WalRecord record, long from, long to) { steps.add(from); steps.add(to); steps.add(record.xid());
+    private void step(WalRecord record, long from, long to) {
+        steps.add(from);
+        steps.add(to);
+        steps.add(record.xid());
     }
 
     /** Returns a number that is not below that of the versions that the transaction has written. */
@@ -154,11 +158,17 @@ public final class RowTrail implements AutoCloseable {
             } else if (to == DELETED) {
                 requireNonNull(chains).deleted(marks);
             } else {
-                Move move = from == INSERTED && moving.containsKey(tree) ? moving.get(tree).poll() : null;
+                Move move = from == INSERTED && moving.containsKey(tree)
+                        ? moving.get(tree).poll()
+                        : null;
                 if (move != null) {
                     moves.accept(move.from(), table);
                 }
-                origins.put(to, from == INSERTED && doubtful.contains(table.tree().root()) ? UNKNOWN : move == null ? origin : move.origin());
+                origins.put(
+                        to,
+                        from == INSERTED && doubtful.contains(table.tree().root())
+                                ? UNKNOWN
+                                : move == null ? origin : move.origin());
                 if (chains != null) {
                     chains.write(to, move == null ? marks : move.marks());
                 }
@@ -194,7 +204,7 @@ public final class RowTrail implements AutoCloseable {
             while (numbers.hasNext()) {
                 long from = numbers.nextLong();
                 long to = numbers.nextLong();
- long xid = numbers.nextLong();
+                long xid = numbers.nextLong();
                 UndoTable table = byFile.get(fileOf(from == INSERTED ? to : from));
                 if (table != null) {
                     action.take(table, from, to, xid);

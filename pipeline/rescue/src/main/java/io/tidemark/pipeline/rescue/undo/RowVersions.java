@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowVersions {
     private static final int ROWS_AT_ONCE = 64;
- private static final int PLACES_AT_ONCE = 10_000;
+    private static final int PLACES_AT_ONCE = 10_000;
 
     private final UndoTable table;
     private final String written;
     private final UndoScript script;
     private final RowTrail trail;
     private final Taker taker;
- private final @Nullable RowChains chains;
+    private final @Nullable RowChains chains;
 
     /** The places of the older rows that somebody has locked or tried to remove, and that are still there after the commit. */
     private final NumberFile staying;
@@ -51,12 +51,14 @@ final class RowVersions {
     RowVersions(
             UndoTable table,
             LoggedTransaction transaction,
-            RowTrail trail, @Nullable RowChains chains, UndoScript script,
+            RowTrail trail,
+            @Nullable RowChains chains,
+            UndoScript script,
             Taker taker,
             Path directory) {
         this.trail = trail;
         this.taker = taker;
- this.chains = chains;
+        this.chains = chains;
         this.table = table;
         this.written = "(t.xmin::text::int8 <@ " + transaction.xidRanges() + ")";
         this.script = script;
@@ -77,7 +79,10 @@ final class RowVersions {
                 allAfter) {
             if (chains == null) {
                 rowsAfter = count(session);
-                each(session, "SELECT t.ctid" + table.inPages() + " AND t.xmax <> '0' AND NOT " + written, row -> staying.add(place(row)));
+                each(
+                        session,
+                        "SELECT t.ctid" + table.inPages() + " AND t.xmax <> '0' AND NOT " + written,
+                        row -> staying.add(place(row)));
             }
             each(session, versions() + " AND " + written, row -> {
                 if (chains == null || chains.isUndone(place(row))) {
@@ -141,8 +146,9 @@ final class RowVersions {
             });
         }
         if (removed.size() != wanted.size() || added.size() != period.remaining(file)) {
-            throw Undo.refused("the rows of " + table.name()
-                    + " before and after the period are not those that its WAL shows. A transaction may have begun before the period; begin that earlier");
+            throw Undo.refused(
+                    "the rows of " + table.name()
+                            + " before and after the period are not those that its WAL shows. A transaction may have begun before the period; begin that earlier");
         }
     }
 

@@ -52,16 +52,17 @@ public final class Undo implements AutoCloseable {
     private @Nullable RowPairs pairs;
     private @Nullable UndoScript script;
     private ExportOutput.@Nullable Draft draft;
- private @Nullable RowChains chains;
- private EnumLabels labels = new EnumLabels(List.of());
- private Set<String> columns = Set.of();
+    private @Nullable RowChains chains;
+    private EnumLabels labels = new EnumLabels(List.of());
+    private Set<String> columns = Set.of();
     private String database = "";
 
     /**
      * @param tables only these are covered, with their partitions; empty for all
      * @param columns only these are set back, in updated rows; empty for whole rows
      */
-    public record Request(List<WantedName> tables, List<String> columns, ScriptFrame.Conflicts conflicts, ExportOutput output) {
+    public record Request(
+            List<WantedName> tables, List<String> columns, ScriptFrame.Conflicts conflicts, ExportOutput output) {
         public Request {
             tables = List.copyOf(tables);
             columns = List.copyOf(columns);
@@ -95,7 +96,8 @@ public final class Undo implements AutoCloseable {
      * @param otherTables those that the transaction has changed too, and that the request leaves out
      * @param forcedRowSecurity the tables that their owner can use in the script only with BYPASSRLS
      */
-    public record Written(@Nullable Path file,
+    public record Written(
+            @Nullable Path file,
             String database,
             long xid,
             Lsn commit,
@@ -145,8 +147,8 @@ public final class Undo implements AutoCloseable {
             columns = columns(session, found);
             return found;
         });
-        UndoScript.Target target =
-                new UndoScript.Target(system, server.in(database, PostgresConnection::encoding), isEncrypted(tables), labels);
+        UndoScript.Target target = new UndoScript.Target(
+                system, server.in(database, PostgresConnection::encoding), isEncrypted(tables), labels);
         try {
             LoggedTransaction.Period period = transaction.period();
             chains = period == null ? null : new RowChains(period.staying(), trail.versions(), place.root());
@@ -167,9 +169,12 @@ public final class Undo implements AutoCloseable {
         Set<String> found = new TreeSet<>();
         for (String typed : request.columns()) {
             found.add(StoredNames.quotedSpellings(session, typed).stream()
-                    .filter(name -> tables.stream().anyMatch(table -> table.isOfUser() && table.columns().contains(name)))
+                    .filter(name -> tables.stream()
+                            .anyMatch(
+                                    table -> table.isOfUser() && table.columns().contains(name)))
                     .findFirst()
-                    .orElseThrow(() -> new UsageError("--column: none of the tables to undo has a column '" + typed + "'")));
+                    .orElseThrow(
+                            () -> new UsageError("--column: none of the tables to undo has a column '" + typed + "'")));
         }
         return found;
     }
@@ -211,9 +216,9 @@ public final class Undo implements AutoCloseable {
                 server.requireFilesOf(
                         session, oids(versions.stream().map(RowVersions::table).toList()));
                 requireSameDefinitions(session);
- // The undone work itself may have renamed a label.
- awaitDone(session.query("BEGIN READ WRITE; " + labels.rename() + "COMMIT"));
- return FollowedKeys.from(session, otherTables);
+                // The undone work itself may have renamed a label.
+                awaitDone(session.query("BEGIN READ WRITE; " + labels.rename() + "COMMIT"));
+                return FollowedKeys.from(session, otherTables);
             });
             OldOrphans orphans = server.in(
                     database,
@@ -236,12 +241,17 @@ public final class Undo implements AutoCloseable {
             changed.forEach(RowVersions::requireDistinct);
             List<Table> counted = paired.counted();
             if (counted.isEmpty() && !columns.isEmpty()) {
-                throw new RefusedForSafety(transaction.words() + " has updated none of these columns: there is nothing to undo");
+                throw new RefusedForSafety(
+                        transaction.words() + " has updated none of these columns: there is nothing to undo");
             }
             FollowedKeys.requireParents(cascades, counted);
             List<String> secured =
                     server.in(database, session -> RowSecurity.forcedWithRelated(session, oids(paired.tables())));
-            opened.finish(paired.tables(), paired.unpaired(), columns, chains == null || !columns.isEmpty() ? 0 : chains.lost());
+            opened.finish(
+                    paired.tables(),
+                    paired.unpaired(),
+                    columns,
+                    chains == null || !columns.isEmpty() ? 0 : chains.lost());
             return new Written(
                     request.output().path(),
                     database,
@@ -311,7 +321,8 @@ public final class Undo implements AutoCloseable {
                 ? logged
                 : "SELECT oid, coalesce(first, 0) AS first, coalesce(last, 0) AS last FROM (SELECT DISTINCT unnest(ARRAY["
                         + named.stream().map(SqlText::literal).collect(Collectors.joining(", "))
-                        + (transaction.period() == null ? ", 'pg_largeobject', 'pg_largeobject_metadata'" : "") + "]::regclass[])::oid AS oid) named LEFT JOIN ("
+                        + (transaction.period() == null ? ", 'pg_largeobject', 'pg_largeobject_metadata'" : "")
+                        + "]::regclass[])::oid AS oid) named LEFT JOIN ("
                         + logged + ") logged USING (oid)";
         return UndoTable.read(session, relations).stream()
                 .map(table -> table.isOfUser() ? table.withKey(session) : table)
@@ -327,9 +338,12 @@ public final class Undo implements AutoCloseable {
         for (RowVersions one : versions) {
             UndoTable was = before.get(one.table().oid());
             // Other work may have added a partition within a period.
- if (was == null ? transaction.period() == null : !was.hasSameDefinition(one.table())) {
+            if (was == null ? transaction.period() == null : !was.hasSameDefinition(one.table())) {
                 throw refused(
-                        transaction.period() == null ? "it has created, altered or truncated " + one.table().name() : one.table().name() + " was altered, rewritten or truncated within the period");
+                        transaction.period() == null
+                                ? "it has created, altered or truncated "
+                                        + one.table().name()
+                                : one.table().name() + " was altered, rewritten or truncated within the period");
             }
         }
     }
@@ -350,13 +364,17 @@ public final class Undo implements AutoCloseable {
             throw refused("it has changed large objects in place, such as " + overwritten.get(0) + rest);
         }
         if (ofUser.isEmpty()) {
-            throw new RefusedForSafety(transaction.words() + " has changed no rows" + (request.tables().isEmpty() ? "" : " of these tables") + ": there is nothing to undo");
+            throw new RefusedForSafety(transaction.words() + " has changed no rows"
+                    + (request.tables().isEmpty() ? "" : " of these tables") + ": there is nothing to undo");
         }
     }
 
     @Override
     public void close() {
-        try (objects; RowChains unused = chains; ExportOutput.Draft unpublished = draft) { if (script != null) {
+        try (objects;
+                RowChains unused = chains;
+                ExportOutput.Draft unpublished = draft) {
+            if (script != null) {
                 script.close();
             }
             if (pairs != null) {

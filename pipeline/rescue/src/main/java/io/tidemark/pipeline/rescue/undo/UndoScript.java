@@ -74,7 +74,11 @@ final class UndoScript implements AutoCloseable {
                 .replace("-- FUNCTIONS\n\n", functions)
                 .replace("-- ROW SECURITY\n", RowSecurity.guard(TABLES))
                 .replace("-- CONSTRAINTS\n", NotValidConstraints.variables("tidemark", TABLES, "false"))
-                .replace("@SCOPE@", !request.columns().isEmpty() ? " in these columns" : request.tables().isEmpty() ? "" : " in these tables")
+                .replace(
+                        "@SCOPE@",
+                        !request.columns().isEmpty()
+                                ? " in these columns"
+                                : request.tables().isEmpty() ? "" : " in these tables")
                 .replace("@SYSTEM@", target.system().toString())
                 .replace("@ENCODING@", target.encoding().name())
                 .replace("@ENCRYPTED@", Boolean.toString(target.isEncrypted()));
@@ -85,8 +89,6 @@ final class UndoScript implements AutoCloseable {
         this.out = out;
         write(steps.substring(0, steps.indexOf(ROWS)));
     }
-
-    
 
     /** Returns a digest that says nothing about the text, because its salt exists only in this process. */
     UUID digest(long number, String text) {
@@ -164,6 +166,7 @@ final class UndoScript implements AutoCloseable {
     }
 
     @Override
-    public void close() { Arrays.fill(salt, (byte) 0);
+    public void close() {
+        Arrays.fill(salt, (byte) 0);
     }
 }

@@ -63,8 +63,6 @@ record UndoTable(
                 AND c.oid NOT IN ('pg_statistic'::regclass, 'pg_statistic_ext_data'::regclass)
             ORDER BY c.oid""";
 
-    
-
     /**
      * The partitioned table within which its rows can move.
      *
@@ -72,8 +70,6 @@ record UndoTable(
      * @param hasInsertTrigger whether a partition has a trigger BEFORE INSERT FOR EACH ROW
      */
     record Tree(long root, boolean hasInsertTrigger) {}
-
-    
 
     /**
      * Reads some tables, without their keys.

@@ -1,5 +1,5 @@
 /**
- * Writes a script that reverses one transaction, from two scratch servers: one just after its commit, and one just before.
+ * Writes a script that reverses one transaction or a period, from two scratch servers: one just after it, and one just before.
  * Start with {@link io.tidemark.pipeline.rescue.undo.Undo}.
  * Flow: WAL -> LoggedTransaction (which pages), RowTrail (where each row went) -> RowVersions of both servers (which rows) -> RowPairs,
  * LostObjects -> UndoScript, which contains undo.sql and the functions beside it.

@@ -67,7 +67,6 @@ final class ScratchPartsTest {
                 .isEqualTo(3);
         assertThat(WrittenRows.inScript(new ByteArrayInputStream((whole + "\\.\n").getBytes(StandardCharsets.UTF_8))))
                 .isEqualTo(4);
-        
     }
 
     @Test

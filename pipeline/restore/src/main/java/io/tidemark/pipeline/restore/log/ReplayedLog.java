@@ -52,7 +52,7 @@ public final class ReplayedLog {
 
     private final UnarchivedWal unarchived;
     private final AskedSegments asked;
- private final ArchivedLog archived;
+    private final ArchivedLog archived;
 
     public ReplayedLog(
             RestoreSource source, Restorable held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
@@ -63,7 +63,7 @@ public final class ReplayedLog {
         this.size = size;
         this.path = path;
         this.asked = held.asked();
- this.archived = held.inventory().through(source.objects()).log(asked.noting(stored), size);
+        this.archived = held.inventory().through(source.objects()).log(asked.noting(stored), size);
     }
 
     /** The part of this WAL that is in the repository. */

@@ -227,7 +227,12 @@ final class PlanCompletion {
         }
         requireNotKept(contents.config(), root, old.files());
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config(), restoreCommand));
-        notes.addAll(SERVER.of(old.notes(request.destination(), start, root, restoreCommand, contents.config().present().names())));
+        notes.addAll(SERVER.of(old.notes(
+                request.destination(),
+                start,
+                root,
+                restoreCommand,
+                contents.config().present().names())));
         server.complete(restoreCommand, repositories, root, wal, notes, instant);
 
         return new RestorePlan(

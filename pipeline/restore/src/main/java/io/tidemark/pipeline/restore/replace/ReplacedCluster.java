@@ -127,7 +127,12 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
      *
      * @param configuration the kept files that have a note of their own
      */
-    public List<String> notes(Destination destination, DirectoryState start, Path root, RestoreCommandLine command, Set<FilePath> configuration)
+    public List<String> notes(
+            Destination destination,
+            DirectoryState start,
+            Path root,
+            RestoreCommandLine command,
+            Set<FilePath> configuration)
             throws IOException {
         List<String> notes = new ArrayList<>();
         boolean overCluster = start == DirectoryState.STOPPED_CLUSTER;

@@ -31,8 +31,6 @@ import java.util.stream.Stream;
 /** Finds the transactions that deleted or updated rows of a table, along one path through the timelines. */
 record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, RowSearch rows) {
 
-    
-
     /** Fails with {@link StatementAbsent} if no transaction fits, or with the error of a segment that may have one and cannot be read. */
     Candidates find(UndoneStatement statement, RowChange.Kind kind) {
         TimeWindow window = new TimeWindow(statement.since(), Instant.MAX);
@@ -71,7 +69,8 @@ record CandidateSearch(String repository, ArchivedLog log, ArchivedPath path, Ro
                 listed,
                 found.count(),
                 doubts,
-                new WalEnds(log).spans(null).size() == 1 ? null : path.timeline(), RemovedObjects::lsn);
+                new WalEnds(log).spans(null).size() == 1 ? null : path.timeline(),
+                RemovedObjects::lsn);
     }
 
     private RefusedForSafety notFound(UndoneStatement statement, RowSearch.Searched searched) {

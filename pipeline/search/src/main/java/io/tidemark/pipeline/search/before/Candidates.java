@@ -28,8 +28,9 @@ public record Candidates(
         List<RemovedObjects> listed,
         long count,
         List<String> doubts,
-        @Nullable TimelineId timeline, Function<RemovedObjects, Lsn> position) {
- static final int MOST_LISTED = 10;
+        @Nullable TimelineId timeline,
+        Function<RemovedObjects, Lsn> position) {
+    static final int MOST_LISTED = 10;
 
     /** Decides between candidates. */
     @FunctionalInterface
@@ -82,20 +83,23 @@ public record Candidates(
     }
 
     private String counted() {
-        return statement.rows().isEmpty() && count > listed.size() ? "more than " + listed.size() : Long.toString(count);
+        return statement.rows().isEmpty() && count > listed.size()
+                ? "more than " + listed.size()
+                : Long.toString(count);
     }
 
     /** Says which ones are listed; empty if all are. */
     public Optional<String> selection() {
-        return Optional.of("These are the " + (statement.rows().isEmpty() ? "" : "largest and the ") + "newest of " + counted()
-                        + " transactions. --since leaves out earlier ones.")
+        return Optional.of("These are the " + (statement.rows().isEmpty() ? "" : "largest and the ") + "newest of "
+                        + counted() + " transactions. --since leaves out earlier ones.")
                 .filter(any -> count > listed.size());
     }
 
     /** A transaction is named only if it stands out, because a harmless one may look like the accident. */
     private String example() {
         long most = listed.stream().mapToLong(Candidates::rows).max().orElseThrow();
-        List<RemovedObjects> largest = listed.stream().filter(one -> rows(one) == most).toList();
+        List<RemovedObjects> largest =
+                listed.stream().filter(one -> rows(one) == most).toList();
         if (largest.size() > 1) {
             return statement.rows().isEmpty()
                     ? ", as the list shows"
@@ -109,7 +113,7 @@ public record Candidates(
 
     /** Returns the refusal for the case that nobody chooses. */
     public RefusedForSafety undecided() {
-        
+
         return new RefusedForSafety(
                 "nothing was restored: " + matching() + " the "
                         + statement

@@ -61,7 +61,8 @@ final class RemovalSearch {
         if (found.isEmpty()) {
             throw skipped.isPresent() ? skipped.get() : new StatementAbsent(notFound(statement));
         }
-        List<String> doubts = new ArrayList<>(doubts(statement, begin, found.get(0).lsn()));
+        List<String> doubts =
+                new ArrayList<>(doubts(statement, begin, found.get(0).lsn()));
         skipped.ifPresent(why ->
                 doubts.add(String.valueOf(why.getMessage()).lines().findFirst().orElse("")));
         return new Candidates(
@@ -94,10 +95,16 @@ final class RemovalSearch {
         return new RefusedForSafety(
                 "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
                         + way.get(0).first() + " to " + way.get(way.size() - 1).last()
-                        + (statement.since().equals(Instant.MIN) ? "" : ", since " + TargetTime.setting(statement.since())),
+                        + (statement.since().equals(Instant.MIN)
+                                ? ""
+                                : ", since " + TargetTime.setting(statement.since())),
                 statement.column() != null
                         ? "check the names of the table and the column. If it has just happened, run SELECT pg_catalog.pg_switch_wal() on the server, so that it is archived"
-                        : hint(statement, removals.newestFirst(way, WantedName.ANY).limit(1000).toList()));
+                        : hint(
+                                statement,
+                                removals.newestFirst(way, WantedName.ANY)
+                                        .limit(1000)
+                                        .toList()));
     }
 
     private static String hint(UndoneStatement statement, List<RemovedObjects> all) {

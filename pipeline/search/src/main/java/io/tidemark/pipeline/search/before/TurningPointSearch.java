@@ -46,7 +46,6 @@ import reactor.core.scheduler.Scheduler;
  * chooses. Searches along one timeline: the one that the user names, or the one that a restore to the newest moment follows.
  */
 public final class TurningPointSearch {
-    
 
     private final String repository;
     private final ArchivedLog log;
@@ -55,8 +54,6 @@ public final class TurningPointSearch {
     private final RemovalSearch removals;
     private final RowSearch rows;
     private final SearchEnd end;
-
-    
 
     private TurningPointSearch(
             String repository,
@@ -71,7 +68,7 @@ public final class TurningPointSearch {
         this.path = path;
         this.inventory = inventory;
         this.rows = new RowSearch(log, inventory, path.spans(), cpu);
- this.removals = new RemovalSearch(repository, log, path, new DropSearch(log, inventory, cpu), rows);
+        this.removals = new RemovalSearch(repository, log, path, new DropSearch(log, inventory, cpu), rows);
     }
 
     /**
@@ -105,7 +102,8 @@ public final class TurningPointSearch {
             }
             if (search != null) {
                 search.requireNoLaterOne(
-                        statement, "--system-identifier " + earlier.system()
+                        statement,
+                        "--system-identifier " + earlier.system()
                                 + " searches only the WAL from before the major upgrade, which has the one that was found");
             }
             return earlier;
@@ -121,7 +119,9 @@ public final class TurningPointSearch {
                 search.path,
                 search.rows,
                 first -> search.withLaterCommits(
-                        CandidateSearch.removed(first, RemovedObject.How.ROWS_UPDATED, RowChange.Kind.UPDATED), first.lsn(), List.of()));
+                        CandidateSearch.removed(first, RemovedObject.How.ROWS_UPDATED, RowChange.Kind.UPDATED),
+                        first.lsn(),
+                        List.of()));
     }
 
     /**
@@ -198,7 +198,8 @@ public final class TurningPointSearch {
     }
 
     private TurningPoint search(UndoneStatement statement, Candidates.Choice choice) {
-        Candidates candidates = statement.rows()
+        Candidates candidates = statement
+                .rows()
                 .map(kind -> new CandidateSearch(repository, log, path, rows).find(statement, kind))
                 .orElseGet(() -> removals.find(statement));
         RemovedObjects chosen = candidates.isCertain() ? candidates.listed().get(0) : choice.of(candidates);
@@ -206,16 +207,21 @@ public final class TurningPointSearch {
                 chosen,
                 candidates.position().apply(chosen),
                 candidates.listed().stream()
-                        .filter(other -> statement.rows().isEmpty() && other.lsn().isBefore(chosen.lsn()))
-                        .map(other -> new TurningPoint.Other(other, candidates.position().apply(other)))
+                        .filter(other ->
+                                statement.rows().isEmpty() && other.lsn().isBefore(chosen.lsn()))
+                        .map(other -> new TurningPoint.Other(
+                                other, candidates.position().apply(other)))
                         .toList());
     }
 
     /** Fails if this system's WAL, in which the statement was not found, has a gap or removes something whose name is not known. */
     private void requireNoLaterOne(UndoneStatement statement, String hint) {
-        removals.doubts(statement, Lsn.INVALID, Lsn.INVALID).stream().findFirst().ifPresent(doubt -> {
-            throw new RefusedForSafety("a " + statement + " was found, but there may be a later one: " + doubt, hint);
-        });
+        removals.doubts(statement, Lsn.INVALID, Lsn.INVALID).stream()
+                .findFirst()
+                .ifPresent(doubt -> {
+                    throw new RefusedForSafety(
+                            "a " + statement + " was found, but there may be a later one: " + doubt, hint);
+                });
     }
 
     /** The search reads the segments that were stored first. Their positions mean nothing on another branch, which may have a later statement too. */

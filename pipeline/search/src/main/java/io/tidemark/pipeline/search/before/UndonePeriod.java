@@ -43,7 +43,8 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
      * @param undone those of them that are not left out
      * @param between all others that have changed the tables between the first and the last undone one
      */
-    public record Found(TurningPoint before, List<CommittedRows> listed, List<CommittedRows> undone, List<CommittedRows> between) {}
+    public record Found(
+            TurningPoint before, List<CommittedRows> listed, List<CommittedRows> undone, List<CommittedRows> between) {}
 
     public UndonePeriod {
         tables = List.copyOf(tables);
@@ -53,21 +54,26 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
     /** @param before gives the moment before a transaction */
     Found find(ArchivedLog log, ArchivedPath path, RowSearch rows, Function<CommittedRows, TurningPoint> before) {
         Collection<CommittedRows> all = commits(log, path, rows);
-        List<CommittedRows> listed = all.stream().filter(one -> window.contains(one.time())).toList();
+        List<CommittedRows> listed =
+                all.stream().filter(one -> window.contains(one.time())).toList();
         Set<Long> unknown = new TreeSet<>(leftOut);
         listed.forEach(one -> unknown.remove(one.xid()));
-        List<CommittedRows> undone = listed.stream().filter(one -> !leftOut.contains(one.xid())).toList();
+        List<CommittedRows> undone =
+                listed.stream().filter(one -> !leftOut.contains(one.xid())).toList();
         if (!listed.isEmpty() && !unknown.isEmpty()) {
             throw new RefusedForSafety(
                     "--leave-out names transactions that have not changed these tables in that period: " + unknown,
                     "--dry-run without --leave-out lists them all");
         }
         if (undone.isEmpty()) {
-            throw new StatementAbsent(new RefusedForSafety(
-                    "no transaction " + (listed.isEmpty() ? "" : "but those that are left out ") + "has changed "
-                            + tables.stream().map(WantedName::toString).collect(Collectors.joining(", ")) + " from "
-                            + TargetTime.setting(window.from()) + " to " + TargetTime.setting(window.to()),
-                    "a name without a schema refers to schema public, and a time without a zone is in this host's. `tidemark wal find --table NAME` shows when a table was changed"));
+            throw new StatementAbsent(
+                    new RefusedForSafety(
+                            "no transaction " + (listed.isEmpty() ? "" : "but those that are left out ")
+                                    + "has changed "
+                                    + tables.stream().map(WantedName::toString).collect(Collectors.joining(", "))
+                                    + " from "
+                                    + TargetTime.setting(window.from()) + " to " + TargetTime.setting(window.to()),
+                            "a name without a schema refers to schema public, and a time without a zone is in this host's. `tidemark wal find --table NAME` shows when a table was changed"));
         }
         requireOneDatabase(listed);
         Lsn first = undone.get(0).lsn();
@@ -90,12 +96,16 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
         List<String> doubts = new ArrayList<>();
         AtomicLong inPeriod = new AtomicLong();
         for (WantedName table : tables) {
-            WantedRows wanted = new WantedRows(table, WantedRows.Children.INCLUDED, EnumSet.allOf(RowChange.Kind.class));
+            WantedRows wanted =
+                    new WantedRows(table, WantedRows.Children.INCLUDED, EnumSet.allOf(RowChange.Kind.class));
             doubts.addAll(rows.ofTable(wanted, begin, end, commit -> {
                         unsure.accept(commit);
-                        if (!all.containsKey(commit.lsn()) && window.contains(commit.time()) && inPeriod.incrementAndGet() > MOST_TRANSACTIONS) {
+                        if (!all.containsKey(commit.lsn())
+                                && window.contains(commit.time())
+                                && inPeriod.incrementAndGet() > MOST_TRANSACTIONS) {
                             throw new RefusedForSafety(
-                                    "more than " + MOST_TRANSACTIONS + " transactions have changed these tables in that period",
+                                    "more than " + MOST_TRANSACTIONS
+                                            + " transactions have changed these tables in that period",
                                     "undo it in parts, the latest one first");
                         }
                         all.merge(commit.lsn(), commit, UndonePeriod::joined);
@@ -103,7 +113,10 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
                     .doubts());
         }
         doubts.addAll(unsure.doubts());
-        log.firstUnreadable(segment -> segment.end(path.size()).isAfter(begin), "may belong to the period, and", "choose a period before it")
+        log.firstUnreadable(
+                        segment -> segment.end(path.size()).isAfter(begin),
+                        "may belong to the period, and",
+                        "choose a period before it")
                 .ifPresent(why -> {
                     throw why;
                 });
@@ -121,7 +134,9 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
                 one.lsn(),
                 one.xid(),
                 one.time(),
-                Stream.concat(one.tables().stream(), other.tables().stream()).distinct().toList(),
+                Stream.concat(one.tables().stream(), other.tables().stream())
+                        .distinct()
+                        .toList(),
                 List.of());
     }
 
@@ -129,7 +144,8 @@ public record UndonePeriod(List<WantedName> tables, TimeWindow window, Set<Long>
         Map<Long, String> databases = new TreeMap<>();
         listed.stream()
                 .flatMap(one -> one.tables().stream())
-                .forEach(one -> databases.put(one.table().id().database(), String.valueOf(one.table().database())));
+                .forEach(one -> databases.put(
+                        one.table().id().database(), String.valueOf(one.table().database())));
         if (databases.size() > 1) {
             throw new RefusedForSafety(
                     "tables of that name were changed in several databases: " + String.join(", ", databases.values()),

@@ -161,8 +161,15 @@ public record UndoneStatement(
 
     /** Returns the same statement, for which only the WAL from a time on is searched. */
     public UndoneStatement notBefore(Instant time) {
-        
+
         return new UndoneStatement(how, wanted, children, time, column, hasCondition, remedy, reach);
+    }
+
+    /** Returns the same statement in a database, unless it names one itself. */
+    public UndoneStatement in(String database) {
+        return wanted.database() != null
+                ? this
+                : new UndoneStatement(how, wanted.in(database), children, since, column, hasCondition, remedy, reach);
     }
 
     public UndoneStatement with(Remedy other) {
@@ -182,12 +189,14 @@ public record UndoneStatement(
 
     boolean isOf(RemovedObjects removed) {
         Instant time = removed.time();
-        return (time == null || !time.isBefore(since)) && !partOf(removed).objects().isEmpty();
+        return (time == null || !time.isBefore(since))
+                && !partOf(removed).objects().isEmpty();
     }
 
     /** A transaction may truncate a table, and then drop it. */
     RemovedObjects partOf(RemovedObjects removed) {
-        return removed.with(removed.objects().stream().filter(one -> one.how() == how).toList());
+        return removed.with(
+                removed.objects().stream().filter(one -> one.how() == how).toList());
     }
 
     /** For messages: {@code drop of shop.orders}. */

@@ -299,7 +299,8 @@ final class CatalogVersions {
     Version successor(long database, Version owner, Lsn at) {
         boolean isOwn = files.containsKey(new Id(database, owner.relation().file()));
         return objects
-                .getOrDefault(new Key(NamingCatalog.RELATION, database, owner.row().oid()), List.of())
+                .getOrDefault(
+                        new Key(NamingCatalog.RELATION, database, owner.row().oid()), List.of())
                 .stream()
                 .dropWhile(one -> isOwn && !one.equals(owner))
                 .filter(one -> !one.lsn().isAfter(at)

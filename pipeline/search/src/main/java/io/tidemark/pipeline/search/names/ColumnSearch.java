@@ -45,7 +45,8 @@ final class ColumnSearch {
     Stream<RemovedObjects> in(NameSources.Stretch stretch, Lsn from) {
         List<LogSpan> spans =
                 LogSpan.between(way, Collections.max(List.of(from, stretch.from())), stretch.end(), log.segmentSize());
-        List<WalSegmentName> segments = awaitList(log.backwards(spans, LogFacts::mayDropColumns).map(SegmentLog::segment));
+        List<WalSegmentName> segments =
+                awaitList(log.backwards(spans, LogFacts::mayDropColumns).map(SegmentLog::segment));
         if (segments.isEmpty()) {
             return Stream.empty();
         }

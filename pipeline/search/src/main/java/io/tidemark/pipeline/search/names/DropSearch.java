@@ -103,7 +103,8 @@ public final class DropSearch {
         }
         NameSources.Names names = sources.names(
                 way, stretch, catalogs, stored, segment -> segment.compareTo(last) <= 0 || stretch.backup() == null);
-        return new Replay(log, names.versions(), stretch, new Truncations(log, way, stretch, names, wanted)).newestFirst(names.segments())
+        return new Replay(log, names.versions(), stretch, new Truncations(log, way, stretch, names, wanted))
+                .newestFirst(names.segments())
                 .map(removed -> fitting(removed, wanted, names.versions(), unnamed))
                 .filter(removed -> !removed.objects().isEmpty())
                 .filter(removed -> wanted.what() != WantedName.What.SCHEMA

@@ -54,7 +54,7 @@ public final class Inheritance {
     // The changes of the transaction that is just committing. It has seen each of them from its record on.
     private final Map<RowPlace, Lsn> removedAt = new HashMap<>();
 
- private final Map<RowPlace, Lsn> addedAt = new HashMap<>();
+    private final Map<RowPlace, Lsn> addedAt = new HashMap<>();
 
     public enum Below {
         NO,
@@ -121,7 +121,8 @@ public final class Inheritance {
      */
     public void take(WalRecord record, RelFileLocator file, BiConsumer<Id, Id> linked) {
         if (file.relation() != ChangedFiles.INHERITS
-                && (moved.isEmpty() || !moved.contains(new Id(file.database(), file.relation())))) { return;
+                && (moved.isEmpty() || !moved.contains(new Id(file.database(), file.relation())))) {
+            return;
         }
         RowPlace from = RowPlace.leftBy(record).orElse(null);
         RowPlace to = RowPlace.madeBy(record).orElse(null);
@@ -132,7 +133,9 @@ public final class Inheritance {
                         .orElse(null);
         lastChange = record.start().lsn();
         add(record.xid(), new Change(lastChange, link, from, to));
-        if (link != null) { linked.accept(link.parentId(), link.childId()); }
+        if (link != null) {
+            linked.accept(link.parentId(), link.childId());
+        }
     }
 
     private void add(long xid, Change change) {
@@ -173,8 +176,10 @@ public final class Inheritance {
                 .toList();
         changes.forEach(this::insert);
         for (Change change : changes) {
-            Optional.ofNullable(change.from()).ifPresent(place -> removedAt.merge(place, change.lsn(), BinaryOperator.minBy(Lsn::compareTo)));
-            Optional.ofNullable(change.to()).ifPresent(place -> addedAt.merge(place, change.lsn(), BinaryOperator.maxBy(Lsn::compareTo)));
+            Optional.ofNullable(change.from())
+                    .ifPresent(place -> removedAt.merge(place, change.lsn(), BinaryOperator.minBy(Lsn::compareTo)));
+            Optional.ofNullable(change.to())
+                    .ifPresent(place -> addedAt.merge(place, change.lsn(), BinaryOperator.maxBy(Lsn::compareTo)));
         }
         between.run();
         removedAt.clear();
@@ -256,9 +261,7 @@ public final class Inheritance {
         Set<Id> all = new HashSet<>(tables);
         Deque<Id> left = new ArrayDeque<>(tables);
         while (!left.isEmpty()) {
-            next.getOrDefault(left.pop(), Set.of()).stream()
-                    .filter(all::add)
-                    .forEach(left::push);
+            next.getOrDefault(left.pop(), Set.of()).stream().filter(all::add).forEach(left::push);
         }
         return all;
     }

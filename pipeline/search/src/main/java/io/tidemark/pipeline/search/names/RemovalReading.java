@@ -74,7 +74,12 @@ final class RemovalReading {
         long schema = known.relation().schema();
         for (Lsn when : List.of(at, removal.lsn())) {
             objects.add(new RemovedObject(
-                    how, known.row().oid(), known.relation().kind(), names.schema(removal.database(), schema, when), known.row().name(), schema));
+                    how,
+                    known.row().oid(),
+                    known.relation().kind(),
+                    names.schema(removal.database(), schema, when),
+                    known.row().name(),
+                    schema));
         }
     }
 }

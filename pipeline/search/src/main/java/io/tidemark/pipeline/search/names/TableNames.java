@@ -21,7 +21,7 @@ public final class TableNames {
     private final List<StoredVersion<Link>> links;
     private final Set<Long> backedUp;
     private final Set<Long> fileNumbers;
- private final Map<Long, Set<Id>> byRelation = new HashMap<>();
+    private final Map<Long, Set<Id>> byRelation = new HashMap<>();
 
     /** A number that is unique only within its database: an OID or a file number. */
     public record Id(long database, long number) {}
@@ -145,11 +145,11 @@ public final class TableNames {
     /** Returns the files that the relations with an OID have at any time in the stretch, in any database. */
     public Set<Id> filesOf(long relation) {
         if (byRelation.isEmpty()) {
-            versions.files().forEach((file, all) -> all.forEach(
-                    one -> byRelation.computeIfAbsent(one.table(), first -> new HashSet<>()).add(file)));
+            versions.files()
+                    .forEach((file, all) -> all.forEach(one -> byRelation
+                            .computeIfAbsent(one.table(), first -> new HashSet<>())
+                            .add(file)));
         }
         return byRelation.getOrDefault(relation, Set.of());
     }
-
-    
 }

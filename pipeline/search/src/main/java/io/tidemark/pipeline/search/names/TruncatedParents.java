@@ -65,7 +65,9 @@ final class TruncatedParents {
             if (key.catalog() == NamingCatalog.RELATION
                     && all.get(0).relation().kind() == RelationKind.PARTITIONED_TABLE
                     && (wanted.what() == WantedName.What.ANYTHING
-                            || all.stream().anyMatch(one -> ServerEncoding.mayBeGuessedAs(wanted.name(), one.row().name())))) {
+                            || all.stream()
+                                    .anyMatch(one -> ServerEncoding.mayBeGuessedAs(
+                                            wanted.name(), one.row().name())))) {
                 partitioned.add(new Id(key.database(), key.oid()));
             }
         });
@@ -90,7 +92,8 @@ final class TruncatedParents {
                 .flatMap(segment -> segment.facts().removals().stream())
                 .filter(removal -> !ofFiles.apply(removal).isEmpty())
                 .forEach(removal -> waiting.put(removal.lsn(), removal));
-        Inheritance inheritance = new TableNames(names.versions(), names.links(), names.backedUp()).inheritance(stretch);
+        Inheritance inheritance =
+                new TableNames(names.versions(), names.links(), names.backedUp()).inheritance(stretch);
         Set<Long> files = inheritance.files();
         Map<Lsn, Map<Long, Truncation>> found = new HashMap<>();
         Consumer<Lsn> answerBefore = end -> {
@@ -98,9 +101,11 @@ final class TruncatedParents {
             passed.forEach((at, removal) -> found.put(at, parents(removal, inheritance)));
             passed.clear();
         };
-        List<LogSpan> spans = LogSpan.between(way, stretch.namesFrom(), waiting.lastKey().plus(1), log.segmentSize());
+        List<LogSpan> spans =
+                LogSpan.between(way, stretch.namesFrom(), waiting.lastKey().plus(1), log.segmentSize());
         awaitEach(log.forwards(spans, facts -> facts.xids() != null), segment -> {
-            if (Stream.of(RowChange.Kind.values()).anyMatch(kind -> segment.facts().changed().mayChange(kind, files))
+            if (Stream.of(RowChange.Kind.values())
+                            .anyMatch(kind -> segment.facts().changed().mayChange(kind, files))
                     || LoggedOutcomes.mayEndIn(segment.facts(), inheritance.openTransactions())) {
                 awaitDone(log.recordsIfReadable(
                         segment.segment(), record -> take(record, inheritance, answerBefore), files::contains));
@@ -118,7 +123,8 @@ final class TruncatedParents {
         EndRecord.of(record).ifPresent(end -> {
             answerBefore.accept(end.lsn());
             if (end.isCommit()) {
-                inheritance.commit(record, end.xids(), () -> answerBefore.accept(end.lsn().plus(1)));
+                inheritance.commit(
+                        record, end.xids(), () -> answerBefore.accept(end.lsn().plus(1)));
             } else {
                 inheritance.rollBack(end.xids());
             }

@@ -39,7 +39,12 @@ final class Truncations {
     record Truncation(long table, Lsn at) {}
 
     /** @param wanted other partitioned tables are left out */
-    Truncations(ArchivedLog log, List<LogSpan> way, NameSources.Stretch stretch, NameSources.Names names, WantedName wanted) {
+    Truncations(
+            ArchivedLog log,
+            List<LogSpan> way,
+            NameSources.Stretch stretch,
+            NameSources.Names names,
+            WantedName wanted) {
         this.log = log;
         this.way = way;
         this.names = names.versions();
@@ -64,13 +69,17 @@ final class Truncations {
                 boolean isRewritten = last != null && last.relation().rewrites() != 0;
                 Version owner = last == null ? null : isRewritten ? names.beforeRewrite(id, last) : last;
                 owner = owner == null ? names.ownerInTemplate(file) : owner;
-                if (owner != null && owner.row().oid() >= BackupNames.FIRST_OF_USERS && owner.relation().kind() == RelationKind.TABLE) {
+                if (owner != null
+                        && owner.row().oid() >= BackupNames.FIRST_OF_USERS
+                        && owner.relation().kind() == RelationKind.TABLE) {
                     Version next = names.successor(removal.database(), owner, removal.lsn());
                     if (next != null) {
-                        // A rewrite gives the table the file of its copy, which has the copy's OID as its number. SET TABLESPACE makes no copy.
+                        // A rewrite gives the table the file of its copy, which has the copy's OID as its number. SET
+                        // TABLESPACE makes no copy.
                         boolean keepsRows = isRewritten
                                 || dropped.contains(next.relation().file())
-                                || next.relation().tablespace() != owner.relation().tablespace();
+                                || next.relation().tablespace()
+                                        != owner.relation().tablespace();
                         found.addAll(keepsRows ? inPlace(removal, next) : withNewFile(removal, next));
                     } else if (!isRewritten && !dropped.contains(owner.row().oid())) {
                         found.add(new Truncation(owner.row().oid(), removal.lsn()));
@@ -83,8 +92,12 @@ final class Truncations {
 
     /** A second TRUNCATE matters only if it calls the table by another name. */
     private List<Truncation> withNewFile(Removal removal, Version next) {
-        List<Truncation> found = new ArrayList<>(List.of(new Truncation(next.row().oid(), next.lsn())));
-        if (names.names(new Key(NamingCatalog.RELATION, removal.database(), next.row().oid())).stream()
+        List<Truncation> found =
+                new ArrayList<>(List.of(new Truncation(next.row().oid(), next.lsn())));
+        if (names
+                .names(new Key(
+                        NamingCatalog.RELATION, removal.database(), next.row().oid()))
+                .stream()
                 .anyMatch(name -> name.lsn().isAfter(next.lsn()) && name.lsn().isBefore(removal.lsn()))) {
             found.addAll(inPlace(removal, next));
         }
@@ -98,11 +111,16 @@ final class Truncations {
         awaitEach(
                 log.forwards(
                         LogSpan.between(way, withFile.lsn(), removal.lsn().plus(1), log.segmentSize()),
-                        facts -> facts.xids() != null && facts.xids().greatest() >= removal.xid() && mayHave(facts, emptied)),
+                        facts -> facts.xids() != null
+                                && facts.xids().greatest() >= removal.xid()
+                                && mayHave(facts, emptied)),
                 segment -> awaitDone(log.records(segment.segment(), record -> {
                     if (record.start().lsn().isBefore(removal.lsn())
-                            && Length.truncatedBy(record).filter(emptied::equals).isPresent()) {
-                        found.add(new Truncation(withFile.row().oid(), record.start().lsn()));
+                            && Length.truncatedBy(record)
+                                    .filter(emptied::equals)
+                                    .isPresent()) {
+                        found.add(new Truncation(
+                                withFile.row().oid(), record.start().lsn()));
                     }
                 })));
         return found;

@@ -73,6 +73,11 @@ public record WantedName(
                 : new WantedName(What.SCHEMA, database, single(text, "schema"), null);
     }
 
+    /** Returns the same name in a database. */
+    public WantedName in(String other) {
+        return new WantedName(what, other, schema, name);
+    }
+
     private static String single(String text, String what) {
         List<String> parts = SqlIdentifiers.parse(text);
         if (parts.size() > 1) {

@@ -16,8 +16,8 @@ public final class LargestChanges implements Consumer<CommittedRows> {
     private final PriorityQueue<CommittedRows> kept;
     private @Nullable CommittedRows last;
     private long count;
- private long mostRows;
- private long withMostRows;
+    private long mostRows;
+    private long withMostRows;
 
     public LargestChanges(RowChange.Kind kind, int most) {
         this(one -> one.of(kind), most);

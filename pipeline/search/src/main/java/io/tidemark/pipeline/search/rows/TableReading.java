@@ -114,7 +114,9 @@ final class TableReading {
                 || wanted.mayBeIn(
                         facts.changed(),
                         file -> tables.files().contains(file)
-                                || (file != ChangedFiles.INHERITS && file != ChangedFiles.DROPPED_COLUMN && !names.knowsFile(file)));
+                                || (file != ChangedFiles.INHERITS
+                                        && file != ChangedFiles.DROPPED_COLUMN
+                                        && !names.knowsFile(file)));
     }
 
     /** The index shortens the lists of files, and an older version writes none there. The segment's own metadata may say more. */
@@ -128,7 +130,9 @@ final class TableReading {
     private void take(WalSegmentName segment, WalRecord record, Lsn from) {
         RowChange change = RowChange.of(record);
         if (change != null) {
-            if (!inheritsFiles.isEmpty()) { inheritance.take(record, change.file(), tables::noteLink); }
+            if (!inheritsFiles.isEmpty()) {
+                inheritance.take(record, change.file(), tables::noteLink);
+            }
             if (!record.start().lsn().isBefore(from)) {
                 count(record.xid(), change, record.start().lsn());
             }

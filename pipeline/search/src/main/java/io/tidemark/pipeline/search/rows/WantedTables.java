@@ -97,8 +97,7 @@ final class WantedTables {
         Id id = owner.id();
         if (!owner.isKnown()) {
             // A database gets the file numbers of its template, and no other file has them.
-            boolean isAnotherTables =
-                    names.knowsFile(id.number()) && !files.contains(id.number());
+            boolean isAnotherTables = names.knowsFile(id.number()) && !files.contains(id.number());
             return isAnotherTables || !named.mayBeIn(id.database())
                     ? Belonging.NONE
                     : new Belonging(Below.PERHAPS, Set.of());
@@ -126,7 +125,8 @@ final class WantedTables {
     }
 
     /** The WAL names a partition from a template when it is rewritten, but does not name its parent. */
-    private boolean mayBeACopy(Id table) { return oidsOfOriginals.contains(table.number())
+    private boolean mayBeACopy(Id table) {
+        return oidsOfOriginals.contains(table.number())
                 && names.mayLackTablesOf(table.database())
                 && named.mayBeIn(table.database())
                 && !named.namesakes().contains(table)

@@ -217,7 +217,14 @@ final class RowSearchTest {
         assertThat(changed)
                 .containsExactly(
                         ChangedFiles.NONE,
-                        new ChangedFiles(List.of(16400L), List.of(), List.of(16410L), new RelationLengths(List.of(new RelationLengths.Length(5, 16400, 1)), List.of(), /* isShortened= */ false)));
+                        new ChangedFiles(
+                                List.of(16400L),
+                                List.of(),
+                                List.of(16410L),
+                                new RelationLengths(
+                                        List.of(new RelationLengths.Length(5, 16400, 1)),
+                                        List.of(),
+                                        /* isShortened= */ false)));
         assertThat(found("orders")).isEmpty();
     }
 

@@ -46,8 +46,10 @@ final class ChangedRows {
 
     /** Tells one cache that the row with this hash of its key has changed. */
     record Message(int cache, long database, int hash) {
- boolean isOfRelation() { return cache == RELATION_CACHE; }
-}
+        boolean isOfRelation() {
+            return cache == RELATION_CACHE;
+        }
+    }
 
     /** Returns the messages about rows of one database, in their order; none if the record is no commit. */
     static List<Message> of(WalRecord record, long database) {
@@ -58,7 +60,9 @@ final class ChangedRows {
     }
 
     private static List<Message> all(WalRecord record, long database) {
-        return all(record).stream().filter(message -> message.database() == database).toList();
+        return all(record).stream()
+                .filter(message -> message.database() == database)
+                .toList();
     }
 
     /** Returns the messages of all kinds and databases. */

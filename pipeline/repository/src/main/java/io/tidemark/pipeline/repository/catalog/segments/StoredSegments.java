@@ -97,7 +97,8 @@ public final class StoredSegments {
 
     /** Returns a reader that takes its shortcut only for the segments that are not known. */
     public StoredSegments preferring(Function<WalSegmentName, Optional<SegmentForm>> known) {
-        return with((segment, asking) -> known.apply(segment).map(Mono::just).orElseGet(() -> shortcut.find(segment, asking)));
+        return with((segment, asking) ->
+                known.apply(segment).map(Mono::just).orElseGet(() -> shortcut.find(segment, asking)));
     }
 
     /** Returns a reader whose {@link #find} takes the length of an object from a listing. If that object cannot be read, it asks as usual. */

@@ -38,7 +38,9 @@ public final class FixedFiles {
             for (String template : List.of("base/1", "base/4")) {
                 Path directory = Files.createDirectories(root.resolve(template));
                 add(directory.resolve("PG_VERSION"), Files.readAllBytes(root.resolve("PG_VERSION")));
-                add(directory.resolve(NamingCatalog.MAP), map.putInt(8, 1259).putInt(12, 1259).array());
+                add(
+                        directory.resolve(NamingCatalog.MAP),
+                        map.putInt(8, 1259).putInt(12, 1259).array());
             }
         }
         try (Stream<Path> all = Files.walk(root)) {
@@ -60,8 +62,10 @@ public final class FixedFiles {
         byte[] pages = file == null ? new byte[0] : Files.readAllBytes(database.resolve(file.toString()));
         for (int at = 0; at + 8192 <= pages.length; at += 8192) {
             for (HeapRow row : new HeapPage(ByteBuffer.wrap(pages, at, 8192).slice()).rows()) {
-                int major = Integer.parseInt(Files.readString(database.resolve("../../PG_VERSION")).strip());
-                CatalogRow.LoggedFile logged = CatalogRow.LoggedFile.of(row.columns(), major).orElse(null);
+                int major = Integer.parseInt(
+                        Files.readString(database.resolve("../../PG_VERSION")).strip());
+                CatalogRow.LoggedFile logged =
+                        CatalogRow.LoggedFile.of(row.columns(), major).orElse(null);
                 if (logged != null && logged.number() < 16_384) {
                     add(database.resolve(Long.toString(logged.number())), new byte[0]);
                 }
