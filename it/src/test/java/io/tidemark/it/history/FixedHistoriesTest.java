@@ -271,6 +271,7 @@ final class FixedHistoriesTest {
                     Standbys.loseNewPrimary(history);
                     new Restores(history).copy(Target.latest(history));
                     ExtractStep.justAfterADrop(history);
+                    BatchJobs.undo(history);
                     Parts.loseOne(history);
                     Standbys.loseNewPrimary(history);
                 });

@@ -53,6 +53,7 @@ enum Step {
     REFRESH_STAGING(1, History::isHealthy, Refreshes::twice),
     REHEARSE(2, history -> true, RehearsalStep::run),
     RESCUE_AT_ONCE(2, history -> history.isHealthy() && !history.mayLackKeys(), ExtractStep::justAfterADrop),
+    UNDO_BATCH_JOB(2, history -> history.isHealthy() && !history.mayLackKeys(), BatchJobs::undo),
     RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
     LOSE_DATA_DISK(3, Restores::mayLoseDataDisk, history -> new Restores(history).afterLostDataDisk());
 
@@ -85,7 +86,7 @@ enum Step {
         return switch (this) {
             case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
             case WEEKS_PASS, REFRESH_STAGING, RESET_WAL, CLONE, CRASH_AFTER_FREEZING -> 3;
-            case LARGE_COMMIT, BACKUP_OF_A_HARMED_TABLE -> 2;
+            case LARGE_COMMIT, BACKUP_OF_A_HARMED_TABLE, UNDO_BATCH_JOB -> 2;
             default -> 1;
         };
     }

@@ -53,7 +53,8 @@ final class BackupDuringFillingTest {
 
             assertThat(outcome.exit()).as(outcome.said()).isEqualTo(4);
             assertThat(outcome.said()).contains("lacks base");
-            cluster.fails(4, "expire", "--set=cluster.prod.retention.keep-last=1", "--set=cluster.prod.retention.grace=0s");
+            cluster.fails(
+                    4, "expire", "--set=cluster.prod.retention.keep-last=1", "--set=cluster.prod.retention.grace=0s");
             production.transfer(21, 25);
             try (Connection session = production.server().connect()) {
                 Cluster.archiveEverything(session);

@@ -196,8 +196,8 @@ final class DatabaseDumpTest {
         assertThat(extract(2, "--database=shop", "--out=-", "--json").errors()).contains("standard output");
         assertThat(extract(2, "--database=shop", "--out=a", "--load-as=").errors())
                 .contains("63 bytes");
-        assertThat(extract(2, "--table=orders", "--out=a", "--load-as=b").errors())
-                .contains("whole database");
+        assertThat(extract(2, "--table=orders", "--out=a.csv", "--load-as=b").errors())
+                .contains("--load-as");
         assertThat(extract(2, "--table=orders", "--out=a", "--format=custom").errors())
                 .contains("whole database");
     }

@@ -120,6 +120,23 @@ final class TimescaleTest {
                 .contains("timescaledb");
     }
 
+    @Test
+    void undo_ofRowsThatWereCompressedSince_changesNothing_untilTheChunkIsDecompressed() throws Exception {
+        String xid = UndoBench.commit(session, "INSERT INTO acme.metrics VALUES ('2026-01-02 06:30Z', 0)");
+        Programs.Outcome report =
+                bench.rescue(0, "--undo", "--xid=" + xid, "--table=crm.acme.metrics", "--out=undo.sql");
+        Cluster.execute(session, "SELECT compress_chunk(show_chunks('acme.metrics'), if_not_compressed => true)");
+
+        Programs.Outcome refused = bench.shell(UndoBench.commands(report.output()));
+        assertThat(refused.exit()).as(refused.said()).isNotZero();
+        assertThat(rows(session, "acme.metrics")).hasSize(49);
+        Cluster.execute(
+                session, refused.errors().replaceFirst("(?s).*Run (SELECT decompress_chunk.*?), and then.*", "$1"));
+        bench.load(report);
+
+        assertThat(rows(session, "acme.metrics")).isEqualTo(before);
+    }
+
     private void requireAllAfter(Programs.Outcome refusal) throws SQLException {
         bench.follow(refusal);
         try (Connection copy = bench.server.connect("crm_before")) {

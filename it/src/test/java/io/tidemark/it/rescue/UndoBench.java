@@ -157,6 +157,9 @@ final class UndoBench implements AutoCloseable {
                 .output()
                 .lines()
                 .filter(line -> !line.matches("\\\\(un)?restrict .*"))
+                // PostgreSQL 18.7 notes in each column where the WAL stood at its last change. No statement can set
+                // that.
+                .map(line -> line.replaceAll("pg_attver=[0-9]+", "pg_attver"))
                 .toList();
     }
 

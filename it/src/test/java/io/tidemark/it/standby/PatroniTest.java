@@ -15,19 +15,26 @@ import io.tidemark.pipeline.tools.scratch.ChildServer;
 import io.tidemark.pipeline.tools.scratch.Programs;
 import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows docs/platforms/patroni.md with real Patroni, etcd and MinIO. A lost node takes 20 seconds to be noticed, so that part needs a higher effort. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class PatroniTest {
     private static final long SEED = 37_002;
+    private static final String TODAYS = """
+        SELECT current_setting('archive_command') NOT LIKE '%pgbackrest%'
+            AND EXISTS (SELECT FROM pg_hba_file_rules WHERE user_name = '{intern}' AND auth_method = 'reject')""";
 
     private Cluster cluster;
     private PatroniNodes nodes;
@@ -76,9 +83,55 @@ final class PatroniTest {
         }
     }
 
+    /** The backup is from the weeks in which another tool archived too, and in which a login was still open. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--in-place", "--delta"})
+    void restoreOverANode_keepsTodaysRulesAndArchiving(String how, TestEnvironment environment) throws Exception {
+        try (Cluster made = Cluster.of(environment);
+                PatroniNodes started = new PatroniNodes(made)) {
+            cluster = made;
+            nodes = started;
+            Path tool = cluster.newFile("pgbackrest", new byte[0]);
+            cluster.initRepositories();
+            nodes.start(
+                    "db1",
+                    "postgresql: {parameters: {archive_command: \"sh %s && %s\"}}"
+                            .formatted(tool, cluster.product().archiveCommand()));
+            fill();
+            nodes.reload(
+                    "db1",
+                    "postgresql: {pg_hba: ['host all intern all reject', 'local all,replication all trust',"
+                            + " 'host all,replication all samenet scram-sha-256']}");
+            try (Connection session = nodes.connect("db1")) {
+                Cluster.await(session, TODAYS, "Patroni has written today's configuration");
+            }
+            Files.delete(tool);
+            nodes.stop("db1");
+            removeCluster();
+
+            List<String> words = new ArrayList<>(List.of("restore", how, "--start", "--to=" + nodes.data("db1")));
+            words.addAll(how.equals("--delta") ? List.of("--same-cluster") : List.of());
+            words.add("--pg-bin=" + nodes.programs());
+            words.add("--set=cluster.prod.connection=" + nodes.connection("db1"));
+            assertThat(cluster.run(words.get(0), words.stream().skip(1).toArray(String[]::new))
+                            .output())
+                    .contains("archiving   works");
+            try (Connection session = nodes.connect("db1")) {
+                assertThat(Cluster.text(session, TODAYS)).isEqualTo("t");
+            }
+            stopWithoutPatroni("db1");
+            nodes.start("db1");
+            write("db1");
+        }
+    }
+
     private void begin() throws IOException, SQLException {
         cluster.initRepositories();
         nodes.start("db1");
+        fill();
+    }
+
+    private void fill() throws IOException, SQLException {
         nodes.awaitRole("db1", "primary");
         if (cluster.isEncrypted()) {
             encrypt();
@@ -230,22 +283,24 @@ final class PatroniTest {
                 "--start",
                 "--pg-bin",
                 nodes.programs().toString());
-        assertThat(cluster.programs()
-                        .run(
-                                List.of(
-                                        nodes.programs().resolve("pg_ctl").toString(),
-                                        "stop",
-                                        "-D",
-                                        nodes.data("db2").toString()),
-                                Path.of("/"),
-                                Duration.ofMinutes(2))
-                        .exit())
-                .isZero();
+        stopWithoutPatroni("db2");
         ScratchDirectory.delete(nodes.data("db1"));
         nodes.start("db2");
         write("db2");
         nodes.start("db1");
         awaitRows("db1");
+    }
+
+    private void stopWithoutPatroni(String node) {
+        List<String> stop = List.of(
+                nodes.programs().resolve("pg_ctl").toString(),
+                "stop",
+                "-D",
+                nodes.data(node).toString());
+        assertThat(cluster.programs()
+                        .run(stop, Path.of("/"), Duration.ofMinutes(2))
+                        .exit())
+                .isZero();
     }
 
     private void loseAllNodes() throws IOException, SQLException {

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /** Finds out how much memory buffers may take, besides the memory that Java itself needs. */
-final class BufferMemory {
+public final class BufferMemory {
     private static final long MIB = 1 << 20;
 
     /** Memory for code, classes, stacks and the compression library, measured in a daemon under load. */
@@ -16,13 +16,16 @@ final class BufferMemory {
     private BufferMemory() {}
 
     /** Returns the limit for this process, on this machine or in this control group. */
-    @SuppressForbidden(
-            "com.sun.management is exported to everybody, and java.* does not know the limit of a control group")
     static long here() {
         // By default, Java allows as much memory for buffers as for its heap.
-        long heap = Runtime.getRuntime().maxMemory();
-        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        return of(heap, system.getTotalMemorySize());
+        return of(Runtime.getRuntime().maxMemory(), ofMachine());
+    }
+
+    /** Returns the memory of this machine, or of this control group. */
+    @SuppressForbidden(
+            "com.sun.management is exported to everybody, and java.* does not know the limit of a control group")
+    public static long ofMachine() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     }
 
     /**

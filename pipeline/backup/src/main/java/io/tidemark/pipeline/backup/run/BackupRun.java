@@ -94,7 +94,7 @@ public final class BackupRun implements AutoCloseable {
     private final ClusterGuard guard;
     private volatile Map<String, String> notes = Map.of();
     private EarlierPages earlier = EarlierPages.none("");
-    private CompletableFuture<Baseline> baseline = new CompletableFuture<>();
+    private CompletableFuture<@Nullable Baseline> baseline = new CompletableFuture<>();
 
     /**
      * @param detector given, closed with the run

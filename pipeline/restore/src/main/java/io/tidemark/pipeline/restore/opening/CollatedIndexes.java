@@ -3,7 +3,6 @@ package io.tidemark.pipeline.restore.opening;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.HintedMessage;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
@@ -11,7 +10,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult.Row;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.restore.plan.LostState;
-import java.lang.management.ManagementFactory;
+import io.tidemark.pipeline.runtime.BufferMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -67,7 +66,7 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
             return List.of();
         }
         String collations = changed.stream().map(row -> text(row, 0)).collect(Collectors.joining(",", "{", "}"));
-        List<Index> all = rows(INDEXES.formatted(collations)).stream()
+        List<Index> all = rows(String.format(Locale.ROOT, INDEXES, collations)).stream()
                 .map(row -> new Index(
                         Long.parseLong(text(row, 0)),
                         text(row, 1),
@@ -83,7 +82,7 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
                 + shown(changed.stream().map(row -> text(row, 1))) + ": " + failing.size() + " of " + all.size()
                 + " indexes had to be rebuilt"
                 + (failing.isEmpty() ? "" : ": " + shown(failing.stream().map(Index::name)))));
-        List<Row> partitioned = rows(PARTITIONED.formatted(collations));
+        List<Row> partitioned = rows(String.format(Locale.ROOT, PARTITIONED, collations));
         if (!partitioned.isEmpty()) {
             notes.add("in database " + database + ", rows may be in the wrong partition of "
                     + shown(partitioned.stream().map(row -> text(row, 0)))
@@ -95,7 +94,7 @@ record CollatedIndexes(PostgresConnection session, String database, Progress pro
 
     /** The server's other memory stays free, because no client is connected. */
     private static long memoryKiB() {
-        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() / 4 >> 10;
+        return BufferMemory.ofMachine() / 4 >> 10;
     }
 
     /** The transaction is rolled back, so that amcheck does not stay installed. */

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -101,8 +102,9 @@ public record Corrections(Path data, Set<Kind> kinds, Progress progress) {
         if (all.isEmpty()) {
             return all;
         }
-        String statements = CONNECT.formatted(database, session.encoding().name())
-                + all.stream().map(one -> one.mend() + ";\n").collect(Collectors.joining());
+        String statements =
+                String.format(Locale.ROOT, CONNECT, database, session.encoding().name())
+                        + all.stream().map(one -> one.mend() + ";\n").collect(Collectors.joining());
         Path script = data.resolve(SCRIPT);
         try {
             if (Files.notExists(script)) {

@@ -11,6 +11,7 @@ import com.google.gson.JsonPrimitive;
 import io.tidemark.pipeline.postgres.wal.log.ChangedFiles;
 import io.tidemark.pipeline.postgres.wal.log.RelationLengths;
 import io.tidemark.pipeline.postgres.wal.log.RelationLengths.Length;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Writes and reads {@link ChangedFiles} as JSON. */
@@ -43,12 +44,12 @@ final class ChangedJson {
     }
 
     private static List<Length> lengths(JsonObject json, String name) {
-        return elements(json, name).stream()
-                .map(JsonElement::getAsJsonArray)
-                .map(one -> new Length(
-                        one.get(0).getAsLong(),
-                        one.get(1).getAsLong(),
-                        one.get(2).getAsLong()))
-                .toList();
+        List<Length> lengths = new ArrayList<>();
+        for (JsonElement element : elements(json, name)) {
+            JsonArray one = element.getAsJsonArray();
+            lengths.add(new Length(
+                    one.get(0).getAsLong(), one.get(1).getAsLong(), one.get(2).getAsLong()));
+        }
+        return lengths;
     }
 }

@@ -29,11 +29,9 @@ import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -99,42 +97,34 @@ public final class SystemLives {
     }
 
     private static SystemLife ofBackups(Inventory system) {
-        List<RootInfo.Backup> backups = system.backups().stream()
-                .filter(backup -> backup.header() != null || backup.state() == RootInfo.State.UNREADABLE)
-                .toList();
-        List<Header> headers = backups.stream()
-                .map(RootInfo.Backup::header)
-                .filter(Objects::nonNull)
-                .toList();
-        // A standby or a stopped copy of a system may still be backed up after its end.
-        List<Instant> ofPrimary = headers.stream()
-                .filter(header -> header.origin() == BackupOrigin.PRIMARY)
-                .map(header -> header.stop().time())
-                .toList();
-        SystemLife.Stored stored = backups.stream()
-                .map(backup -> backup.header() == null
-                        ? backup.label().time()
-                        : backup.header().start().time())
-                .min(Comparator.naturalOrder())
-                .map(first -> new SystemLife.Stored(
-                        first,
-                        ofPrimary.stream().max(Comparator.naturalOrder()).orElse(first),
-                        headers.stream()
-                                .map(Header::redo)
-                                .min(Comparator.naturalOrder())
-                                .orElse(Lsn.INVALID),
-                        headers.stream()
-                                .map(header -> header.stop().lsn())
-                                .max(Comparator.naturalOrder())
-                                .orElse(LogSpan.END)))
-                .orElse(null);
-        return new SystemLife(
-                system.system(),
-                headers.isEmpty() ? 0 : headers.get(0).cluster().postgres(),
-                stored,
-                backups.size(),
-                ofPrimary,
-                List.of());
+        List<Instant> starts = new ArrayList<>();
+        List<Instant> ofPrimary = new ArrayList<>();
+        List<Lsn> redos = new ArrayList<>();
+        List<Lsn> stops = new ArrayList<>();
+        int postgres = 0;
+        for (RootInfo.Backup backup : system.backups()) {
+            Header header = backup.header();
+            if (header != null) {
+                postgres = redos.isEmpty() ? header.cluster().postgres() : postgres;
+                starts.add(header.start().time());
+                redos.add(header.redo());
+                stops.add(header.stop().lsn());
+                // A standby or a stopped copy of a system may still be backed up after its end.
+                if (header.origin() == BackupOrigin.PRIMARY) {
+                    ofPrimary.add(header.stop().time());
+                }
+            } else if (backup.state() == RootInfo.State.UNREADABLE) {
+                starts.add(backup.label().time());
+            }
+        }
+        SystemLife.Stored stored = starts.isEmpty()
+                ? null
+                : new SystemLife.Stored(
+                        Collections.min(starts),
+                        ofPrimary.isEmpty() ? Collections.min(starts) : Collections.max(ofPrimary),
+                        redos.isEmpty() ? Lsn.INVALID : Collections.min(redos),
+                        stops.isEmpty() ? LogSpan.END : Collections.max(stops));
+        return new SystemLife(system.system(), postgres, stored, starts.size(), ofPrimary, List.of());
     }
 
     private static SystemLife withWal(SystemLife life, Inventory system) {
