@@ -110,7 +110,6 @@ final class SchemaDumpTest {
                     .containsExactly(
                             "column state of table public.invoice",
                             "constraint of_order on table public.invoice",
-                            "publication of schema acme in publication feed",
                             "trigger borrowed on table public.invoice",
                             "view public.revenue");
             assertThat(json("--before=drop schema acme", "--database=shop", "--out=shop.dump")

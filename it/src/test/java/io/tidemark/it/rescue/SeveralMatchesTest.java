@@ -99,6 +99,33 @@ final class SeveralMatchesTest {
     }
 
     @Test
+    void truncationOfAPartitionedTable_isFound_ifABackupBeganInItsTransaction() throws SQLException {
+        Cluster.execute(
+                session,
+                "CREATE TABLE visit (id integer) PARTITION BY LIST (id); CREATE TABLE visits PARTITION OF visit DEFAULT");
+        fill("visit", 200);
+        Cluster.execute(session, "BEGIN; TRUNCATE visit");
+        bench.cluster.backup(bench.server);
+        Cluster.execute(session, "COMMIT");
+
+        assertThat(rescue(0, "visit", "--before=truncate visit").output()).contains("200 rows");
+    }
+
+    @Test
+    void truncation_isFound_inADatabaseThatHasGotTheTableFromItsTemplate() throws SQLException {
+        try (Connection template = bench.newDatabase("pattern", "UTF8")) {
+            Cluster.execute(template, "CREATE TABLE price AS SELECT generate_series(1, 70) AS id");
+        }
+        Cluster.execute(session, "CREATE DATABASE tenant TEMPLATE pattern");
+        try (Connection tenant = bench.server.connect("tenant")) {
+            Cluster.execute(tenant, "TRUNCATE price");
+        }
+
+        assertThat(rescue(0, "tenant.public.price", "--before=truncate price").output())
+                .contains("70 rows");
+    }
+
+    @Test
     void sameNameInAnotherDatabase_letsTheUserChoose() throws SQLException {
         Cluster.execute(session, "CREATE TABLE orders (id integer)");
         fill("orders", 100);

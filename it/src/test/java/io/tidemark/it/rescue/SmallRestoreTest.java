@@ -182,14 +182,7 @@ final class SmallRestoreTest {
             Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
 
             Programs.Outcome outcome = made.extract(
-                    0,
-                    "--table",
-                    "shop.public.item",
-                    "--data-only",
-                    "--pg-dump",
-                    program.toString(),
-                    "--out",
-                    "item.sql");
+                    0, "--table", "shop.public.item", "--pg-dump", program.toString(), "--out", "item.sql");
 
             assertThat(Files.readAllLines(counts)).containsExactly("1000");
             assertThat(outcome.errors())

@@ -109,7 +109,7 @@ final class StandbyDaemonTest {
     @Test
     @Order(3)
     void recovery_toPointsBeforeAndAfterTheSwitch_getsItsWalFromTheDaemonOnly() throws Exception {
-        cluster.killDaemons();
+        Cluster.await(primary, () -> cluster.killDaemons() == 0, "no daemon runs");
         startDaemon();
         Cluster.await(primary, () -> status().get("running").getAsBoolean(), "the daemon answers");
         Ledger.Commit before = first.commit(first.last().number() - 3);

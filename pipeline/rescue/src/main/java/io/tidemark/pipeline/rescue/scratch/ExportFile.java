@@ -4,7 +4,6 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
-import io.tidemark.pipeline.restore.draft.Draft;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

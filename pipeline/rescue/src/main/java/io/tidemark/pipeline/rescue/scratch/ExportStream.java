@@ -5,22 +5,13 @@ import static io.tidemark.pipeline.base.control.Await.sequential;
 
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
-import io.tidemark.pipeline.restore.draft.Draft;
-import io.tidemark.pipeline.tools.wrapper.Plaintext;
-import java.io.BufferedOutputStream;
+import io.tidemark.pipeline.repository.stage.Spill;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.Arrays;
-import javax.crypto.Cipher;
-import javax.crypto.CipherOutputStream;
-import javax.crypto.spec.IvParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,49 +36,44 @@ public record ExportStream(PrintStream stream, Plaintext plaintext, SecureRandom
 
     @Override
     public Draft draft(ScratchPlace place) throws IOException {
-        byte[] key = new byte[32];
-        random.nextBytes(key);
-        Cipher opening = cipher(Cipher.DECRYPT_MODE, key);
-        Path file = place.root().resolve("script");
-        OutputStream out = new BufferedOutputStream(
-                new CipherOutputStream(Files.newOutputStream(file), cipher(Cipher.ENCRYPT_MODE, key)), BUFFER_BYTES);
-        Arrays.fill(key, (byte) 0);
+        Spill spill = new Spill(place.root(), random);
+        Spill.Writer writer = spill.newRun();
         return new Draft() {
             @Override
             public OutputStream out() {
-                return out;
+                return writer;
             }
 
             @Override
             public long publish() throws IOException {
-                out.close();
-                return await(sequential(() -> send(file, opening)));
+                Spill.Run run = writer.end();
+                return await(sequential(() -> send(spill.read(run))));
+            }
+
+            @Override
+            public void close() throws IOException {
+                try (spill) {
+                    writer.close();
+                }
             }
         };
     }
 
-    /** Each key encrypts one file, so the counter may begin at zero. */
-    private static Cipher cipher(int mode, byte[] key) {
-        try {
-            Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
-            cipher.init(mode, new SecretKeySpec(key, "AES"), new IvParameterSpec(new byte[16]));
-            return cipher;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private long send(Path file, Cipher opening) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            for (byte[] next = in.readNBytes(BUFFER_BYTES); next.length > 0; next = in.readNBytes(BUFFER_BYTES)) {
-                stream.writeBytes(opening.update(next));
+    private long send(InputStream script) throws IOException {
+        long bytes = 0;
+        try (script) {
+            for (byte[] next = script.readNBytes(BUFFER_BYTES);
+                    next.length > 0;
+                    next = script.readNBytes(BUFFER_BYTES)) {
+                stream.writeBytes(next);
                 if (stream.checkError()) {
                     throw new StoreFailed(
                             "the reader of standard output has ended before the script did; see its error");
                 }
+                bytes += next.length;
             }
         }
-        return Files.size(file);
+        return bytes;
     }
 
     @Override

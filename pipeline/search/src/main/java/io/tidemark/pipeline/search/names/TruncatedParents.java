@@ -12,6 +12,7 @@ import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.encoding.ServerEncoding;
 import io.tidemark.pipeline.postgres.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.postgres.wal.heap.RelationKind;
+import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts.Removal;
 import io.tidemark.pipeline.postgres.wal.rmgr.EndRecord;
 import io.tidemark.pipeline.postgres.wal.rmgr.MainData;
@@ -145,10 +146,10 @@ final class TruncatedParents {
 
     /** The metadata of a commit has only the locks that its own segment records. */
     private Set<Long> allLocks(Removal removal) {
-        // Each checkpoint records the locks again, so the stretch has all of them.
+
         List<WalSegmentName> segments = Await.awaitList(log.backwards(
                         LogSpan.between(way, stretch.namesFrom(), removal.lsn().plus(1), log.segmentSize()),
-                        facts -> facts.xids() != null && facts.xids().greatest() >= removal.xid())
+                        facts -> mayHaveLocks(facts, removal.xid()))
                 .map(SegmentLog::segment));
         Set<Long> locked = new HashSet<>(removal.locked());
         Set<Long> xids = new HashSet<>();
@@ -166,5 +167,11 @@ final class TruncatedParents {
             locks.clear();
         }
         return locked;
+    }
+
+    /** The checkpoint of the stretch's backup records the earlier locks again, in a segment that may have no transaction. */
+    private boolean mayHaveLocks(LogFacts facts, long xid) {
+        return (facts.xids() != null && facts.xids().greatest() >= xid)
+                || facts.checkpoints().stream().anyMatch(one -> one.redo().equals(stretch.namesFrom()));
     }
 }
