@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Gives a test's data directory the directories and fixed files that a real one has, so that Tidemark takes a backup of it. */
@@ -18,6 +19,9 @@ public final class FixedFiles {
     private static final String DIRECTORIES = """
             base pg_commit_ts pg_dynshmem pg_logical/mappings pg_logical/snapshots pg_multixact/members pg_multixact/offsets pg_notify
             pg_replslot pg_serial pg_snapshots pg_stat pg_subtrans pg_tblspc pg_twophase pg_xact""";
+
+    /** The catalogs that were not recorded, and that the recorded WAL extends, with enough pages for that. */
+    private static final Map<Integer, Integer> GROWN = Map.of(1249, 64, 1255, 112, 2224, 1, 2608, 20, 3466, 1);
 
     private FixedFiles() {}
 
@@ -35,6 +39,9 @@ public final class FixedFiles {
                 map.putInt(0x592717).putInt(1).putInt(1262).putInt(1262).array());
         // A recorded pg_database names the two templates, which were not recorded.
         if (Files.exists(root.resolve("global/1262")) && Files.exists(root.resolve("base/5/PG_VERSION"))) {
+            for (Map.Entry<Integer, Integer> grown : GROWN.entrySet()) {
+                add(root.resolve("base/5/" + grown.getKey()), new byte[grown.getValue() * 8192]);
+            }
             for (String template : List.of("base/1", "base/4")) {
                 Path directory = Files.createDirectories(root.resolve(template));
                 add(directory.resolve("PG_VERSION"), Files.readAllBytes(root.resolve("PG_VERSION")));
