@@ -153,6 +153,10 @@ final class PluginCallsTest {
                             "would encrypt less", "pg_tde in shared_preload_libraries", "pg_tde.wal_encrypt");
             assertThat(copy.dataDirectory()).isEmptyDirectory();
         }
+        assertThatThrownBy(() -> job.call(
+                        "wal.v1.RestoreJobHooks/Restore",
+                        recovering(ENCRYPTING, "'targetTime': '2026-11-22 15:00:00'")))
+                .hasMessageContaining("has no time zone");
         String settings = job.call(
                         "wal.v1.RestoreJobHooks/Restore", recovering(ENCRYPTING, "'targetXID': '" + target.xid() + "'"))
                 .text(1);
@@ -166,6 +170,36 @@ final class PluginCallsTest {
                 settings + "archive_mode = off\n",
                 StandardOpenOption.APPEND);
         assertThat(cluster.recovered(copy)).isEqualTo(target.state());
+    }
+
+    @Test
+    void clusterWithAMistake_getsItsBackup_whoseStatusNamesTheMistake() throws Exception {
+        PostgresServer server = cluster.newServerWith(ledger);
+        cluster.killDaemons();
+        PluginClient sidecar = start(
+                "sidecar", server.dataDirectory(), "--set", "cluster.prod.connection=" + cluster.connection(server));
+        Fields request = Fields.NONE
+                .with(1, OURS.replace("true", "false"))
+                .with(2, "{\"metadata\": {\"name\": \"nightly\"}}")
+                .with(3, Fields.NONE.with(1, "checkpoint").with(2, "fast"));
+
+        assertThatThrownBy(() -> sidecar.call("backup.v1.Backup/Backup", request))
+                .hasMessageContainingAll("is stored, but", "add isWALArchiver: true");
+        assertThat(cluster.run("info").said()).contains("nightly");
+    }
+
+    @Test
+    void recoveredClusterThatIsMadeAgain_isToldToRecoverFromItsOwnArchive() throws Exception {
+        cluster.newServerWith(ledger).stop();
+        PluginClient job =
+                start("recovery", cluster.newDirectory("again"), "--set", "cluster.first.data-directory=/none");
+        String again = cluster(
+                "'plugins': [{'name': 'tidemark', 'isWALArchiver': true, 'parameters': {'secret': 'keys'}}],"
+                        + " 'bootstrap': {'recovery': {'source': 'first'}},"
+                        + " 'externalClusters': [{'name': 'first', 'plugin': {'name': 'tidemark', 'parameters': {'secret': 'keys'}}}]");
+
+        assertThatThrownBy(() -> job.call("wal.v1.RestoreJobHooks/Restore", Fields.NONE.with(1, again)))
+                .hasMessageContaining("give the external cluster the parameter cluster: prod");
     }
 
     @Test

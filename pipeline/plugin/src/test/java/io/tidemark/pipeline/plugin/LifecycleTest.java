@@ -3,6 +3,7 @@ package io.tidemark.pipeline.plugin;
 import static io.tidemark.pipeline.plugin.PluginClient.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.gson.JsonParser;
 import io.grpc.StatusRuntimeException;
@@ -19,10 +20,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The half beside the operator, through TLS. */
 final class LifecycleTest {
@@ -144,19 +150,43 @@ final class LifecycleTest {
                 .containsExactly("/opt/tidemark/cnpg/with-wrappers", "/controller/manager");
     }
 
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                arguments(OURS.replace("true", "false"), "lacks isWALArchiver"),
+                arguments(OURS.replace("'keys'", "'keys', 'retension': '7d'"), "unknown parameter 'retension'"),
+                arguments(OURS.replace("'secret'", "'secert'"), "lacks the parameter secret"),
+                arguments(OURS.replace("'keys'", "'keys', 'cluster': 'a--b'"), "cannot be the name"),
+                arguments(OURS.replace("'keys'", "'keys', 'root': 'abc'"), "wrong parameter root"),
+                arguments(OURS.replace("'keys'", "'keys', 'retention': '30'"), "retention: 30"),
+                arguments(OURS.replace("'keys'", "'keys', 'retention': '3m'"), "retention: 3m"),
+                arguments(OURS + ", " + SOURCE.replace("'old'", "'prod'"), "would archive under the same name"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mistakes")
+    void mistake_stopsANewCluster_butNoPodOfOneThatRuns(String specification, String reason) {
+        assertThatThrownBy(() -> job(specification, "initdb")).hasMessageContaining(reason);
+
+        assertThat(pod(specification, SPEC).list("initContainers")).hasSize(2);
+        assertThat(job(specification, "join").element()).isEqualTo(JsonParser.parseString(SPEC));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"14d, 14d", "4w, 4w", "30, 36500d", "3m, 36500d"})
+    void retentionThatCannotBeUsed_keepsEverything(String typed, String window) {
+        JsonPath sidecar = pod(OURS.replace("'keys'", "'keys', 'retention': '" + typed + "'"), SPEC)
+                .list("initContainers")
+                .get(1);
+
+        assertThat(sidecar.list("env"))
+                .filteredOn(one -> one.text("name").endsWith("RETENTION__WINDOW"))
+                .map(one -> one.text("value"))
+                .containsExactly(window);
+    }
+
     @Test
     void clustersThatCannotBeProtected_areRefused_withTheReason() {
         Map.of(
-                        OURS.replace("true", "false"),
-                        "lacks isWALArchiver",
-                        OURS.replace("'secret'", "'secert'"),
-                        "unknown parameter 'secert'",
-                        OURS.replace("'keys'", "' '"),
-                        "lacks the parameter secret",
-                        OURS.replace("'keys'", "'keys', 'cluster': 'a--b'"),
-                        "cannot be the name",
-                        OURS + ", " + SOURCE.replace("'old'", "'prod'"),
-                        "would archive under the same name",
                         OURS + ", 'replica': {'enabled': true}",
                         "replica cluster",
                         OURS + ", 'replica': {'primary': 'other'}",

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.plugin.operator;
 
 import com.google.gson.JsonObject;
+import io.tidemark.pipeline.plugin.cluster.ArchiveChoice;
 import io.tidemark.pipeline.plugin.cluster.ClusterObject;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
 import io.tidemark.pipeline.plugin.protocol.Fields;
 import io.tidemark.pipeline.plugin.protocol.Service;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Answers the operator's question about each pod and Job of a Cluster.
@@ -24,21 +26,23 @@ public record Lifecycle(String image, JsonPath resources) {
         ClusterObject cluster = ClusterObject.parse(request.text(2));
         JsonPath object = JsonPath.parse(request.text(3));
         cluster.requireSupported();
-        if (cluster.archive().isPresent()) {
-            cluster.requireArchiver();
-            cluster.requireOwnHistory();
-        }
+
         boolean isJob = object.text("kind").equals("Job");
         String path = isJob ? "spec.template.spec" : "spec";
         PodSpec pod = new PodSpec(object.at(path).element().getAsJsonObject(), image, resources);
         String role = isJob ? object.texts("metadata.labels").getOrDefault(ROLE, "") : "instance";
+        // A refusal keeps the pod from being made, so it is only for a Cluster that has no database yet.
+        if (List.of("initdb", "import", "pgbasebackup", "full-recovery").contains(role)) {
+            cluster.requireNoMistake();
+        }
+        Optional<ArchiveChoice> archive = cluster.archiveOfPod();
         if (role.equals("full-recovery")) {
             cluster.source()
-                    .ifPresent(source ->
-                            pod.addRecovery(source, cluster.archive().stream().toList()));
-        } else if (cluster.archive().isPresent()) {
+                    .ifPresent(
+                            source -> pod.addRecovery(source, archive.stream().toList()));
+        } else if (archive.isPresent()) {
             if (!isJob) {
-                pod.addSidecar(cluster.archive().get());
+                pod.addSidecar(archive.get());
             }
             if (cluster.loadsPgTde()
                     && List.of("instance", "join", "major-upgrade").contains(role)) {

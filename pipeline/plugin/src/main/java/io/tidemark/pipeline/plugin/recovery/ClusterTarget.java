@@ -10,6 +10,7 @@ import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.time.Clock;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 
@@ -41,12 +42,22 @@ final class ClusterTarget {
         }
     }
 
+    /** PostgreSQL reads a time without a zone in the server's own, although the operator's manual says UTC. */
+    private static Instant time(String typed, Clock clock) {
+        Instant time = new TimeReader(clock.withZone(ZoneOffset.UTC)).read(typed);
+        if (!time.equals(new TimeReader(clock.withZone(ZoneOffset.ofHours(1))).read(typed))) {
+            throw new UsageError(
+                    "targetTime '" + typed
+                            + "' has no time zone, so the recovery could end at another moment than you mean",
+                    "add Z for UTC, or an offset such as +01:00, and create the Cluster again");
+        }
+        return time;
+    }
+
     /** The operator's validation allows only one of these. */
     private static RecoveryTarget where(JsonPath target, Clock clock) {
         if (!target.text("targetTime").isEmpty()) {
-            // The operator's manual says that a time without a zone is in UTC.
-            return new RecoveryTarget.Time(
-                    new TimeReader(clock.withZone(ZoneOffset.UTC)).read(target.text("targetTime")));
+            return new RecoveryTarget.Time(time(target.text("targetTime"), clock));
         }
         if (!target.text("targetLSN").isEmpty()) {
             return new RecoveryTarget.Position(Lsn.parse(target.text("targetLSN")));

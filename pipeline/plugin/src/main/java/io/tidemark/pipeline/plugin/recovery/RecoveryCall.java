@@ -58,7 +58,7 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
     private Fields restore(Fields request) {
         ClusterObject cluster = ClusterObject.parse(request.text(1));
         cluster.requireSupported();
-        cluster.requireOwnHistory();
+        cluster.requireNoMistake();
         ArchiveChoice source = cluster.source()
                 .orElseThrow(() -> new UsageError(
                         "spec.bootstrap.recovery.source names no external cluster with Tidemark's plugin"));
@@ -120,7 +120,9 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
                 throw new RefusedForSafety(
                         "the new Cluster would archive as cluster " + own.cluster() + ", and repository \""
                                 + repository.name() + "\" already has WAL or backups of that name",
-                        "give the plugin in spec.plugins a new name with the parameter cluster, and create the Cluster again");
+                        "if this Cluster has run before, its latest rows are there: give the external cluster the parameter cluster: "
+                                + own.cluster()
+                                + ". In any case, give the plugin in spec.plugins a new name with the parameter cluster, and create the Cluster again");
             }
         }
     }

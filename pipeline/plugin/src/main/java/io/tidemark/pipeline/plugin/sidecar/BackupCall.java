@@ -6,6 +6,8 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.TidemarkException;
+import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.plugin.cluster.ClusterObject;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
 import io.tidemark.pipeline.plugin.cluster.Parameters;
@@ -30,8 +32,7 @@ public record BackupCall(Launcher launcher, Consumer<String> log) {
 
     private Fields backup(Fields request) {
         ClusterObject cluster = ClusterObject.parse(request.text(1));
-        cluster.requireArchiver();
-        cluster.requireOwnHistory();
+        cluster.requireDestination();
         Parameters parameters =
                 new Parameters("spec.pluginConfiguration", request.map(3)).allowing("kind", "checkpoint");
         String name = JsonPath.parse(request.text(2)).text("metadata.name");
@@ -43,7 +44,17 @@ public record BackupCall(Launcher launcher, Consumer<String> log) {
         if (ended.code() != 0) {
             throw new PostgresFailed("the backup has ended with exit code " + ended.code() + ": " + ended.said());
         }
-        return result(JsonPath.parse(ended.output()));
+        JsonPath taken = JsonPath.parse(ended.output());
+        try {
+            cluster.requireNoMistake();
+        } catch (TidemarkException mistake) {
+            // The status of a Backup is where users look, and only a failure shows there.
+            throw new UsageError(
+                    "backup " + taken.text("backup") + " is stored, but " + mistake.getMessage(),
+                    mistake.hint().orElse("correct the Cluster"),
+                    mistake);
+        }
+        return result(taken);
     }
 
     private Fields result(JsonPath taken) {

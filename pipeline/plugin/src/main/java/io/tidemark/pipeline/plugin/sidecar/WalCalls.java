@@ -53,17 +53,18 @@ public record WalCalls(Daemon daemon, Launcher launcher, Scheduler timer, Consum
 
     private Fields archive(Fields request) {
         ClusterObject object = ClusterObject.parse(request.text(1));
-        object.requireOwnHistory();
+        object.requireDestination();
         Path file = inPgWal(request.text(2));
         awaitDone(daemon.with(service -> Await.sequential(() -> {
-                    archive(service, file);
+                    archive(service, object, file);
                     return file;
                 })
                 .then()));
         return Fields.NONE;
     }
 
-    private void archive(io.tidemark.pipeline.daemon.service.Service service, Path file) throws IOException {
+    private void archive(io.tidemark.pipeline.daemon.service.Service service, ClusterObject object, Path file)
+            throws IOException {
         Path data = launcher.dataDirectory();
         Site site = service.site();
         // The pod's variables name the cluster. If the Cluster names another one now, the operator replaces this pod.
@@ -72,6 +73,7 @@ public record WalCalls(Daemon daemon, Launcher launcher, Scheduler timer, Consum
         if (Files.exists(data.resolve(NEVER_ARCHIVED))) {
             InitOperation init = new InitOperation(site, cluster);
             if (!init.isDone()) {
+                object.requireKnownParameters();
                 init.requirePlaces();
                 init.run(
                         InitAdmission.Mode.REFUSE,

@@ -61,7 +61,7 @@ record LostRows(
 
     /** Returns the column that the accident has dropped from the first table. */
     Optional<String> column() {
-        return Stream.ofNullable(accident)
+        return Optional.ofNullable(accident).stream()
                 .flatMap(one -> one.objects().stream())
                 .filter(one -> one.oid() == tables.get(0).oid())
                 .flatMap(one -> Stream.ofNullable(one.column()))
