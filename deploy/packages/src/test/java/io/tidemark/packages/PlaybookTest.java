@@ -27,7 +27,7 @@ final class PlaybookTest {
 
             assertThat(host.succeed(play)).contains("changed=0");
             host.awaitSuccess("journalctl -u tidemark -o cat | grep TM-SCH-002");
-assertThat(new Site(host).tidemark("check --verbose")).contains("the service takes the scheduled backups");
+            assertThat(new Site(host).tidemark("check --verbose")).contains("the service takes the scheduled backups");
         }
     }
 
