@@ -93,7 +93,7 @@ final class RecordedRecoveryTest {
         cluster.at("crashed").archive("AB");
         cluster.leave("C");
 
-        cluster.must(replacing("--delta"));
+        cluster.must(replacing("--delta", "--config-of-backup"));
 
         assertThat(autoConf(data)).contains("shared_preload_libraries = 'pg_tde'", "pg_tde.wal_encrypt = 'on'");
         assertThat(data.resolve("pg_tde/1664_providers")).hasBinaryContent(file("crashed/pg_tde/1664_providers"));
@@ -123,7 +123,8 @@ final class RecordedRecoveryTest {
         assertThat(cluster.must(replacing(how)).said()).contains("principal key \"second\"");
 
         assertLastWalIsThere();
-        assertThat(autoConf(data)).contains("pg_tde.wal_encrypt = 'on'", "pg_tde.enforce_encryption = 'on'");
+        assertThat(data.resolve("postgresql.conf")).content().contains("pg_tde.wal_encrypt = on", "pg_tde.enforce_encryption = on");
+        assertThat(autoConf(data)).doesNotContain("pg_tde.");
     }
 
     @Test
@@ -217,13 +218,13 @@ final class RecordedRecoveryTest {
         };
 
         RecordedCluster.Ended away = cluster.run(restore);
-        assertThat(away.code()).as(away.said()).isEqualTo(5);
-        assertThat(away.said()).contains(segment('B') + " may hold a later", "--lsn 0/A");
+        assertThat(away.code()).as(away.said()).isEqualTo(8);
+        assertThat(away.said()).contains(segment('B') + " may hold the drop", "keyring.per does not exist", "--lsn 0/A");
         assertThat(cluster.must("wal", "find", "--dropped").said())
                 .contains("Segment " + segment('B') + " was skipped");
 
         cluster.bringKeyRing();
-        assertThat(cluster.must(restore).said()).contains("LSN 0/B");
+        assertThat(cluster.run(restore).said()).contains("2 transactions match", "--lsn 0/A", "--lsn 0/B").doesNotContain("may be more");
         assertThat(cluster.must("wal", "inspect", segment('B')).said()).contains("0/B0");
     }
 

@@ -101,7 +101,12 @@ final class RecordedUpgradeTest {
     @CsvSource({"upgraded, " + PLAIN, "repaired, " + ENCRYPTED})
     void restore_encryptsAllWal_andCoversTimelineOneButNotTheWalOfInitdb(String moment, String segment)
             throws IOException {
-        cluster.at(moment).backup();
+        cluster.at(moment);
+        // The table's sequence and its TOAST relations were not recorded.
+        for (String file : List.of("16432", "16437", "16438")) {
+            RecordedCluster.write(cluster.data.resolve("base/5/" + file), new byte[8192]);
+        }
+        cluster.backup();
 
         cluster.must("restore", "--to", copy.toString());
 

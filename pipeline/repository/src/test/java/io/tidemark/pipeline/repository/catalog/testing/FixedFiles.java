@@ -38,7 +38,8 @@ public final class FixedFiles {
                 root.resolve("global/" + NamingCatalog.MAP),
                 map.putInt(0x592717).putInt(1).putInt(1262).putInt(1262).array());
         // A recorded pg_database names the two templates, which were not recorded.
-        if (Files.exists(root.resolve("global/1262")) && Files.exists(root.resolve("base/5/PG_VERSION"))) {
+        if (Files.exists(root.resolve("global/1262")) && Files.exists(root.resolve("base/5/" + NamingCatalog.MAP))) {
+            add(root.resolve("base/5/PG_VERSION"), Files.readAllBytes(root.resolve("PG_VERSION")));
             for (Map.Entry<Integer, Integer> grown : GROWN.entrySet()) {
                 add(root.resolve("base/5/" + grown.getKey()), new byte[grown.getValue() * 8192]);
             }
