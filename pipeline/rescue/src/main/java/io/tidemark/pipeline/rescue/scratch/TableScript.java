@@ -86,7 +86,7 @@ final class TableScript {
         \\else
         DO $$ BEGIN
             RAISE 'later work is in conflict with the rows of the target; nothing was changed' USING HINT =
-                'psql -v skip_conflicts=on leaves these rows out, and -v add_missing=on adds the missing ones. tidemark extract --undo reverses only the accident.';
+                'psql -v skip_conflicts=on leaves these rows out, and -v add_missing=on adds the missing ones. extract --undo reverses only the accident.';
         END $$;
         \\endif
         \\endif
