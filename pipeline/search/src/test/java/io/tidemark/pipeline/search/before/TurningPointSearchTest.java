@@ -42,7 +42,7 @@ final class TurningPointSearchTest {
     }
 
     @Test
-    void newestDrop_isFound_andEarlierOnesAreListed() {
+    void severalDrops_mustBeChosenFrom_andEarlierOnesAreListed() {
         Lsn first = wal.dropTable(710, NOON, 5, 16400, 16400);
         names.relation(711, 5, 16420, 2200, "orders", 'r');
         wal.commit(711, NOON.plusSeconds(1));
@@ -53,7 +53,8 @@ final class TurningPointSearchTest {
         wal.switched();
         wal.commit(715, NOON.plusSeconds(5));
 
-        TurningPoint found = find("drop table orders");
+        assertThatThrownBy(() -> find("drop table orders")).hasMessageContaining("2 transactions match");
+        TurningPoint found = find(UndoneStatement.parse("drop table orders"), all -> all.listed().get(0));
 
         assertThat(found.position()).isEqualTo(second);
         assertThat(found.along()).isEqualTo(TimelineId.FIRST);
@@ -153,7 +154,7 @@ final class TurningPointSearchTest {
                     later.dropTable(811, NOON.plusSeconds(11), 5, 16999, 16999);
                 }))
                 .isInstanceOf(RefusedForSafety.class)
-                .hasMessageContaining("there may be a later one: transaction 811");
+                .hasMessageContaining("there may be more: transaction 811");
     }
 
     @Test
