@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ final class FreshAccidentTest {
                 Cluster.execute(session, "DROP DATABASE shop WITH (FORCE)");
                 shop(server, session, 5000);
                 Cluster.archiveEverything(session);
+                String since = "--since=" + Cluster.text(session, "SELECT clock_timestamp()");
                 Cluster.execute(session, "DROP DATABASE shop WITH (FORCE)");
                 // The configured connection names the database that is gone.
                 String reach = reach(cluster.connection(server) + " dbname=shop");
@@ -78,17 +80,13 @@ final class FreshAccidentTest {
                         .allMatch(said -> said.contains("the server has later WAL"));
                 assertThat(Cluster.text(session, SEGMENT)).isEqualTo(segment);
 
-                String said = cluster.run(
-                                "extract",
-                                "--before=drop database shop",
-                                "--out",
-                                files + "/shop.dump",
-                                "--allow-plaintext-file",
-                                pgDump,
-                                reach)
-                        .output();
+                List<String> words = new ArrayList<>(List.of(
+                        "--before=drop database shop", "--out", files + "/shop.dump", "--allow-plaintext-file", pgDump, reach));
+                assertThat(cluster.fails(8, "extract", words.toArray(String[]::new))).contains("2 transactions match");
+                words.add(since);
 
-                assertThat(said).contains("that is all that the server had written", "earlier     database shop");
+                assertThat(cluster.run("extract", words.toArray(String[]::new)).output())
+                        .contains("that is all that the server had written");
                 assertThat(rowsIn(cluster, files.resolve("shop.dump"))).isEqualTo(5000);
             }
         }

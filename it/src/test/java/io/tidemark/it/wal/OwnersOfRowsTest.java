@@ -127,7 +127,7 @@ final class OwnersOfRowsTest {
                         cluster.directory() + "/copy",
                         "--before",
                         "drop table notes"))
-                .contains("there may be a later one", "whose name is not known", "--exclusive");
+                .contains("there may be more", "whose name is not known", "--exclusive");
         assertThat(cluster.run(
                                 "restore",
                                 "--dry-run",
