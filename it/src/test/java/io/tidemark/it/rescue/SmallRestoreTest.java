@@ -184,7 +184,8 @@ final class SmallRestoreTest {
             Programs.Outcome outcome = made.extract(
                     0, "--table", "shop.public.item", "--pg-dump", program.toString(), "--out", "item.sql");
 
-            assertThat(Files.readAllLines(counts)).containsExactly("1000");
+            // One dump is the script, and the other one tells what its load must give.
+            assertThat(Files.readAllLines(counts)).containsOnly("1000");
             assertThat(outcome.errors())
                     .contains(
                             "the whole database is restored, because the server has asked for a file that was left out");

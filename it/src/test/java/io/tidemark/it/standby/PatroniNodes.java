@@ -55,6 +55,7 @@ final class PatroniNodes implements AutoCloseable {
     private final int etcdPort = ChildServer.freePort();
     private final ChildServer etcd;
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final Map<String, Path> passwords = new ConcurrentHashMap<>();
     private final Map<String, Programs.Running> running = new HashMap<>();
     private Function<String, Map<String, String>> variables = node -> Map.of();
 
@@ -298,7 +299,10 @@ final class PatroniNodes implements AutoCloseable {
 
     String connection(String node) {
         return "host=127.0.0.1 port=" + port(node) + " user=postgres dbname=postgres sslmode=disable passfile="
-                + cluster.newFile(node + ".password", "*:*:*:*:scratch\n".getBytes(StandardCharsets.UTF_8));
+                + passwords.computeIfAbsent(
+                        node,
+                        name -> cluster.newFile(
+                                name + ".password", "*:*:*:*:scratch\n".getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Starts a receiver of WAL that knows both nodes. */

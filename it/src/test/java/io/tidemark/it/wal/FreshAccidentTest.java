@@ -81,8 +81,14 @@ final class FreshAccidentTest {
                 assertThat(Cluster.text(session, SEGMENT)).isEqualTo(segment);
 
                 List<String> words = new ArrayList<>(List.of(
-                        "--before=drop database shop", "--out", files + "/shop.dump", "--allow-plaintext-file", pgDump, reach));
-                assertThat(cluster.fails(8, "extract", words.toArray(String[]::new))).contains("2 transactions match");
+                        "--before=drop database shop",
+                        "--out",
+                        files + "/shop.dump",
+                        "--allow-plaintext-file",
+                        pgDump,
+                        reach));
+                assertThat(cluster.fails(8, "extract", words.toArray(String[]::new)))
+                        .contains("2 transactions match");
                 words.add(since);
 
                 assertThat(cluster.run("extract", words.toArray(String[]::new)).output())

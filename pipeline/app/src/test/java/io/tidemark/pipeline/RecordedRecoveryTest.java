@@ -123,7 +123,9 @@ final class RecordedRecoveryTest {
         assertThat(cluster.must(replacing(how)).said()).contains("principal key \"second\"");
 
         assertLastWalIsThere();
-        assertThat(data.resolve("postgresql.conf")).content().contains("pg_tde.wal_encrypt = on", "pg_tde.enforce_encryption = on");
+        assertThat(data.resolve("postgresql.conf"))
+                .content()
+                .contains("pg_tde.wal_encrypt = on", "pg_tde.enforce_encryption = on");
         assertThat(autoConf(data)).doesNotContain("pg_tde.");
     }
 
@@ -219,12 +221,15 @@ final class RecordedRecoveryTest {
 
         RecordedCluster.Ended away = cluster.run(restore);
         assertThat(away.code()).as(away.said()).isEqualTo(8);
-        assertThat(away.said()).contains(segment('B') + " may hold the drop", "keyring.per does not exist", "--lsn 0/A");
+        assertThat(away.said())
+                .contains(segment('B') + " may hold the drop", "keyring.per does not exist", "--lsn 0/A");
         assertThat(cluster.must("wal", "find", "--dropped").said())
                 .contains("Segment " + segment('B') + " was skipped");
 
         cluster.bringKeyRing();
-        assertThat(cluster.run(restore).said()).contains("2 transactions match", "--lsn 0/A", "--lsn 0/B").doesNotContain("may be more");
+        assertThat(cluster.run(restore).said())
+                .contains("2 transactions match", "--lsn 0/A", "--lsn 0/B")
+                .doesNotContain("may be more");
         assertThat(cluster.must("wal", "inspect", segment('B')).said()).contains("0/B0");
     }
 

@@ -54,7 +54,8 @@ final class TurningPointSearchTest {
         wal.commit(715, NOON.plusSeconds(5));
 
         assertThatThrownBy(() -> find("drop table orders")).hasMessageContaining("2 transactions match");
-        TurningPoint found = find(UndoneStatement.parse("drop table orders"), all -> all.listed().get(0));
+        TurningPoint found = find(
+                UndoneStatement.parse("drop table orders"), all -> all.listed().get(0));
 
         assertThat(found.position()).isEqualTo(second);
         assertThat(found.along()).isEqualTo(TimelineId.FIRST);
