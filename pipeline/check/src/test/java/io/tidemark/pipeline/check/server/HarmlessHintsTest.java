@@ -67,7 +67,7 @@ final class HarmlessHintsTest {
         }
     }
 
-    /** One allowed text names the tool only for clusters without pg_tde, and others warn of it. One drops the empty database that the line before it makes. */
+    /** One allowed text names the tool only for clusters without pg_tde, and others warn of it. Two drop an empty database and a role that the same command has made. */
     @Test
     void noTextOfTheProgram_namesADestructiveTool() throws IOException {
         Path root = Path.of(System.getProperty("tidemark.root"));
@@ -88,7 +88,8 @@ final class HarmlessHintsTest {
                             .as("%s", file)
                             .allMatch(text -> text.contains("on each of them pg_checksums --enable")
                                     || text.contains("are unsafe here")
-                                    || text.strip().equals("DROP DATABASE tidemark_close_files;"));
+                                    || text.strip().equals("DROP DATABASE tidemark_close_files;")
+                                    || (file.endsWith("LoadCommands.java") && text.matches("DROP (OWNED BY|ROLE) ")));
                 }
             }
         }
