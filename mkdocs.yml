@@ -107,6 +107,7 @@ nav:
       - platforms/patroni-with-a-kms.md
       - platforms/kubernetes.md
       - platforms/cloudnativepg.md
+      - platforms/cloudnativepg-replicas.md
       - platforms/ansible.md
   - Reference:
       - reference/commands.md

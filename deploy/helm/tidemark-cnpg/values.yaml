@@ -12,18 +12,33 @@ resources:
 nodeSelector: {}
 tolerations: []
 
-# For Tidemark's containers in the pods of a Cluster. A backup runs in the sidecar, and Java takes a quarter of the limit for its heap.
+# For Tidemark's containers in the pods of a Cluster, unless it has the parameters sidecarCPU and sidecarMemory.
+# A backup runs in the sidecar, and Java takes a quarter of the limit for its heap.
 sidecarResources:
   requests: { cpu: 100m, memory: 512Mi }
   limits: { memory: 1Gi }
 
+# The certificates between the operator and the plugin. By default the chart makes them, so no two renderings are equal.
+# For GitOps, let cert-manager make them, or name two Secrets of the type kubernetes.io/tls.
+certificates:
+  certManager: false
+  serverSecret: ""                # for the name tidemark-cnpg
+  clientSecret: ""
+
+# A PodMonitor for the sidecars of all namespaces, and a PrometheusRule with Tidemark's alerts.
+monitoring:
+  enabled: false
+  # The labels by which your Prometheus selects such objects.
+  labels: {}
+
 # Each entry makes a CronJob that restores a cluster onto a volume of its own, and checks the copy.
-rehearsals: []
-#  - namespace: shop
-#    cluster: prod                 # its name in the repositories
-#    secret: tidemark
-#    image: registry.example.com/postgresql:18   # the Cluster's
-#    schedule: "0 5 * * 0"
-#    storage: 200Gi
+# rehearsals:
+#   prod:                           # the CronJob is tidemark-prod-rehearse
+#     namespace: shop
+#     cluster: prod                 # its name in the repositories
+#     secret: tidemark
+#     image: registry.example.com/postgresql:18   # the Cluster's
+#     schedule: "0 5 * * 0"
+#     storage: 200Gi
 #
 # An entry also takes storageClassName, args, resources, serviceAccountName, user (26), and tdeSecret, which is mounted at tdePath (/projected).

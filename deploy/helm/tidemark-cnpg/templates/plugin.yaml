@@ -1,5 +1,36 @@
 {{- $image := .Values.image | required "image is missing: name Tidemark's image in a registry of yours" }}
-{{- /* Each side trusts exactly the other's certificate. They are kept at an upgrade, unless one of the Secrets was deleted. */}}
+{{- /* Each side trusts exactly the other's certificate. */}}
+{{- $certificates := .Values.certificates | default dict }}
+{{- $serverSecret := $certificates.serverSecret | default "tidemark-cnpg-server" }}
+{{- $clientSecret := $certificates.clientSecret | default "tidemark-cnpg-client" }}
+{{- $annotations := dict }}
+{{- if $certificates.certManager }}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: tidemark-cnpg
+spec:
+  selfSigned: {}
+{{- range $side, $secret := dict "server" $serverSecret "client" $clientSecret }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: tidemark-cnpg-{{ $side }}
+spec:
+  secretName: {{ quote $secret }}
+  commonName: tidemark-cnpg-{{ $side }}
+  dnsNames: [tidemark-cnpg]
+  usages: [digital signature, {{ $side }} auth]
+  privateKey: { algorithm: RSA, encoding: PKCS8 }
+  duration: 87600h
+  issuerRef: { name: tidemark-cnpg }
+{{- end }}
+{{- else if or $certificates.serverSecret $certificates.clientSecret }}
+{{- $_ := and $certificates.serverSecret $certificates.clientSecret | required "certificates needs both serverSecret and clientSecret" }}
+{{- else }}
+{{- /* These are kept at an upgrade, unless one of the Secrets was deleted. */}}
 {{- $server := (lookup "v1" "Secret" .Release.Namespace "tidemark-cnpg-server").data }}
 {{- $client := (lookup "v1" "Secret" .Release.Namespace "tidemark-cnpg-client").data }}
 {{- if not (and $server $client) }}
@@ -17,6 +48,8 @@ metadata:
 type: kubernetes.io/tls
 data: {{ toJson $data }}
 {{- end }}
+{{- $annotations = dict "checksum/certificate" (get $server "tls.crt" | sha256sum) }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -25,8 +58,8 @@ metadata:
   labels: { cnpg.io/pluginName: tidemark }
   annotations:
     cnpg.io/pluginPort: "9090"
-    cnpg.io/pluginServerSecret: tidemark-cnpg-server
-    cnpg.io/pluginClientSecret: tidemark-cnpg-client
+    cnpg.io/pluginServerSecret: {{ quote $serverSecret }}
+    cnpg.io/pluginClientSecret: {{ quote $clientSecret }}
 spec:
   selector: { app.kubernetes.io/name: tidemark-cnpg }
   ports: [{ name: grpc, port: 9090 }]
@@ -42,7 +75,7 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: tidemark-cnpg }
-      annotations: { checksum/certificate: {{ get $server "tls.crt" | sha256sum }} }
+      annotations: {{ toJson $annotations }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -83,5 +116,5 @@ spec:
           projected:
             defaultMode: 288
             sources:
-              - secret: { name: tidemark-cnpg-server }
-              - secret: { name: tidemark-cnpg-client, items: [{ key: tls.crt, path: client.crt }] }
+              - secret: { name: {{ quote $serverSecret }} }
+              - secret: { name: {{ quote $clientSecret }}, items: [{ key: tls.crt, path: client.crt }] }

@@ -1,4 +1,12 @@
-{{- range .Values.rehearsals }}
+{{- $taken := dict }}
+{{- range $key, $_ := .Values.rehearsals }}
+{{- /* The entries of a list are named after their clusters. */}}
+{{- $name := kindIs "string" $key | ternary $key .cluster }}
+{{- $place := printf "%s/%s" .namespace $name }}
+{{- if hasKey $taken $place }}
+{{- fail (printf "two rehearsals would be the same CronJob for %s: write rehearsals as a map, with a name for each" $place) }}
+{{- end }}
+{{- $_ := set $taken $place true }}
 {{- $confined := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
 {{- $resources := .resources | default (dict "requests" (dict "cpu" "200m" "memory" "1Gi") "limits" (dict "memory" "2Gi")) }}
 {{- $user := .user | default 26 | int64 }}
@@ -6,7 +14,7 @@
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: tidemark-{{ .cluster }}-rehearse
+  name: tidemark-{{ $name }}-rehearse
   namespace: {{ quote .namespace }}
 spec:
   schedule: {{ quote .schedule }}

@@ -43,6 +43,17 @@ final class Chart {
         return run(command);
     }
 
+    static Ended pluginTemplate(String... options) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                PROGRAM.file().toString(),
+                "template",
+                "tidemark",
+                HELM.resolve("tidemark-cnpg").toString(),
+                "--set=image=tidemark:1"));
+        command.addAll(List.of(options));
+        return run(command);
+    }
+
     /** Returns the objects of the chart, and those of the example of a server. */
     static List<JsonObject> objects(String... options) throws IOException, InterruptedException {
         return parsed(

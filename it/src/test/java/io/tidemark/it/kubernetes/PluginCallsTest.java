@@ -43,6 +43,7 @@ final class PluginCallsTest {
 
     private final Ledger ledger = new Ledger(125);
     private final List<Runnable> ends = new ArrayList<>();
+    private final List<Programs.Running> processes = new ArrayList<>();
     private Cluster cluster;
 
     @BeforeEach
@@ -71,6 +72,7 @@ final class PluginCallsTest {
                 "the socket");
         assertThat(socket).as(process.errors()).exists();
         PluginClient client = PluginClient.onSocket(socket);
+        processes.add(process);
         ends.add(client::close);
         ends.add(process::killNow);
         return client;
@@ -186,6 +188,50 @@ final class PluginCallsTest {
         assertThatThrownBy(() -> sidecar.call("backup.v1.Backup/Backup", request))
                 .hasMessageContainingAll("is stored, but", "add isWALArchiver: true");
         assertThat(cluster.run("info").said()).contains("nightly");
+    }
+
+    @Test
+    void sidecarThatIsToldToEnd_archivesWhatTheStoppedServerHasLeft() throws Exception {
+        PostgresServer server = cluster.newServer(Map.of("archive_command", ""));
+        server.start();
+        PluginClient sidecar = start("sidecar", server.dataDirectory());
+        try (Connection session = server.connect()) {
+            Cluster.switchSegments(session, 1);
+            archiveReady(sidecar, server);
+            Cluster.switchSegments(session, 2);
+        }
+        server.stop();
+        List<Path> left = ready(server);
+
+        end(0);
+
+        assertThat(String.valueOf(left.get(left.size() - 1).getFileName()))
+                .isEqualTo(cluster.lastSegment("local").getFileName() + ".ready");
+    }
+
+    @Test
+    void clusterOfAnotherNamespace_isToldToTakeANameOfItsOwn() throws Exception {
+        PostgresServer server = cluster.newServer(Map.of("archive_command", ""));
+        server.start();
+        try (Connection session = server.connect()) {
+            Cluster.switchSegments(session, 1);
+        }
+        Fields request = Fields.NONE.with(
+                2,
+                ready(server).get(0).toString().replace("archive_status/", "").replace(".ready", ""));
+        start("sidecar", server.dataDirectory()).call("wal.v1.WAL/Archive", request.with(1, OURS));
+        end(0);
+        PluginClient other = start("sidecar", server.dataDirectory());
+
+        assertThatThrownBy(() -> other.call("wal.v1.WAL/Archive", request.with(1, OURS.replace("shop", "staging"))))
+                .hasMessageContainingAll("belongs to a Cluster in the namespace shop", "cluster: staging-db")
+                .hasMessageNotContaining("--new-system");
+    }
+
+    private void end(int sidecar) throws InterruptedException {
+        Process launcher = processes.get(sidecar).process();
+        launcher.toHandle().destroy();
+        launcher.waitFor();
     }
 
     @Test

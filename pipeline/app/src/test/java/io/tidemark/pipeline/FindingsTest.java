@@ -184,6 +184,13 @@ final class FindingsTest {
                         ObjectNames.history(system, TimelineId.of(2)),
                         Facts.HISTORY,
                         "1\t0/B00000\ttrial\n".getBytes(StandardCharsets.UTF_8));
+            case COMMITS_LEFT_OUT -> {
+                cluster.later(Duration.ofDays(1));
+                put(
+                        ObjectNames.history(system, TimelineId.of(2)),
+                        Facts.HISTORY,
+                        "1\t0/B00000\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8));
+            }
             case ARCHIVER_OFF, SLOT_FILLS_WAL, RECEIVER_STOPPED, CERTIFICATE_EXPIRES, JOB_FAILED, REPOSITORY_FULL -> {
                 // The service is told of these.
             }

@@ -14,7 +14,7 @@ final class ClusterStory {
             export PGPASSWORD=$(kubectl get secret prod-app -o jsonpath={.data.password} | base64 -d) PGCONNECT_TIMEOUT=3
             address=$(kubectl get service prod-rw -o jsonpath={.spec.clusterIP})
             for ((n = 1; ; n++)); do
-                said=$(timeout 10 psql -XAtq -h $address -U app -c "INSERT INTO ledger VALUES ($n, %s)" 2>&1) && [ -z "$said" ] && echo $n >>/root/commits
+                said=$(timeout 10 psql -XAtq -h $address -U app -c "INSERT INTO ledger VALUES ($n, %s)" 2>&1) && [ -z "$said" ] && echo $n >>/root/commits && date +%%s >>/root/times
                 sleep 0.5
             done
             """.formatted(Node.MARK);
@@ -50,7 +50,7 @@ final class ClusterStory {
         String time = operator.sql("service/prod-rw", "SELECT to_json(now()) #>> '{}'");
         String then = operator.sql("service/prod-rw", ROWS);
         Map<String, String> others = server == Node.Server.PLAIN ? otherTargets(then) : Map.of();
-        withClient(() -> {});
+        withClient("nothing", () -> {});
         String end = requireSameRowsEverywhere();
         loseTheNamespace();
         requireRefusals();
@@ -145,7 +145,7 @@ final class ClusterStory {
         assertThat(operator.awaitBackup(operator.type("basename $(kubectl get backups -o name)")))
                 .startsWith("completed")
                 .contains("\"kind\":\"full\"", "\"read\":\"files\"");
-        withClient(() -> {
+        withClient("backups", () -> {
             operator.type(
                     "kubectl patch scheduledbackup nightly --type merge -p '{\"spec\":{\"schedule\":\"*/20 * * * * *\"}}'");
             operator.awaitField("backups", ".items[*].status.pluginMetadata.kind", "incremental");
@@ -159,41 +159,35 @@ final class ClusterStory {
                 .contains("unknown parameter 'knd'", "kind, checkpoint");
     }
 
-    /** The old primary is rewound, and comes back as a standby. This is what {@code kubectl cnpg promote} does. */
+    /** The old primary is rewound, and comes back as a standby. */
     private void switchOver() throws IOException {
-        withClient(() -> {
-            operator.type("kubectl patch cluster prod --subresource status --type merge"
-                    + " -p '{\"status\":{\"targetPrimary\":\"prod-2\",\"phase\":\"Switchover in progress\"}}'");
-            operator.awaitField("cluster prod", ".status.currentPrimary", "prod-2");
+        withClient("a switchover", () -> {
+            operator.switchOver("prod", "prod-2");
             operator.awaitHealthy("prod", 3);
         });
     }
 
+    /** The store is away until the client commits again. */
     private void killThePrimary() throws IOException {
-        withClient(() -> {
-            operator.type(
-                    "pkill -KILL --ns $(" + sidecarOf("prod-2") + ") --nslist pid -f '^(/controller/manager|postgres)'"
-                            + "; kubectl delete pod prod-2 --force --grace-period 0");
+        withClient("a failover without the store", () -> {
+            operator.takeStoreAway();
+            operator.kill("prod-2");
             operator.node()
                     .await("kubectl get cluster prod -o jsonpath={.status.currentPrimary} | grep -E 'prod-[13]'");
+            awaitCommits();
+            operator.bringStoreBack();
             operator.awaitHealthy("prod", 3);
         });
     }
 
     private void killTheSidecar() throws IOException {
         String primary = operator.primary("prod");
-        withClient(() -> {
-            operator.type("kill -KILL $(" + sidecarOf(primary) + ")");
+        withClient("the death of a sidecar", () -> {
+            operator.type("kill -KILL $(" + Operator.sidecarOf(primary) + ")");
             operator.archiveAll("prod");
         });
         assertThat(operator.type("kubectl logs " + primary + " -c tidemark")).contains("has ended with 137");
         assertThat(operator.primary("prod")).isEqualTo(primary);
-    }
-
-    /** Returns the command that prints the process of a pod's sidecar, as the host sees it. */
-    private static String sidecarOf(String pod) {
-        return "for p in $(pgrep -f '[M]ain cnpg sidecar'); do ! grep -qz ^POD_NAME=" + pod
-                + " /proc/$p/environ || echo $p; done";
     }
 
     private void expire() throws IOException {
@@ -209,6 +203,11 @@ final class ClusterStory {
         assertThat(operator.type(tidemark + "config show")).containsPattern("window.*14d");
         operator.type(tidemark + "expire --set cluster.prod.retention.window=1s --set cluster.prod.retention.grace=0s");
         assertThat(operator.type(tidemark + "info")).doesNotContain(first);
+        assertThat(operator.backup("prod", "next", "prefer-standby", QUICK_CHECKPOINTS))
+                .startsWith("completed");
+        assertThat(operator.type("kubectl get backups -o jsonpath='{.items[*].status.backupId}'"))
+                .doesNotContain(first);
+        assertThat(operator.type("kubectl get backups -o name")).contains("on-prefer-standby");
     }
 
     private String requireSameRowsEverywhere() throws IOException {
@@ -231,11 +230,8 @@ final class ClusterStory {
         operator.sql("service/prod-rw", "DROP TABLE lost");
         operator.archiveAll("prod");
         assertThat(operator.type(tidemark + "wal find --dropped=lost")).contains("lost");
-        operator.type(
-                tidemark
-                        + "extract --table app.public.lost --before 'DROP TABLE lost' --yes --allow-plaintext-file --out /var/tmp/lost.sql");
-        assertThat(operator.type("kubectl exec service/prod-rw -c tidemark -- cat /var/tmp/lost.sql"))
-                .contains("\n42\n");
+        operator.type(page.block("tidemark extract"));
+        assertThat(operator.sql("service/prod-rw", "TABLE lost")).isEqualTo("42");
         assertThat(operator.type("curl -s http://$(kubectl get pod " + operator.primary("prod")
                         + " -o jsonpath={.status.podIP}):9797/metrics | grep -m 9 ^tidemark"))
                 .contains("tidemark_");
@@ -294,7 +290,7 @@ final class ClusterStory {
 
     /** The store goes away between the restore of the files and the replay. */
     private void recoverThroughAnOutage(String rows) throws IOException {
-        String outage = "INPUT -p tcp --dport 9000 -j REJECT --reject-with tcp-reset";
+
         operator.type("""
                 echo 'archive-get: { deadline: 10s, patience: 0s }' >>tidemark.yaml
                 kubectl create secret generic tidemark --from-file={tidemark.yaml,box.key,recovery.key.pub,s3.id,s3.secret} \\
@@ -302,10 +298,10 @@ final class ClusterStory {
                 before=$(ls /var/volumes/*/pgdata/pgsql_tmp.tidemark-recovery 2>/dev/null || true)
                 """ + recovery("latest").replaceAll(" +recoveryTarget.*\n", "") + """
                 until [ "$(ls /var/volumes/*/pgdata/pgsql_tmp.tidemark-recovery 2>/dev/null)" != "$before" ]; do sleep 0.05; done
-                iptables -I\s""" + outage);
+                iptables -I\s""" + Operator.OUTAGE);
         operator.awaitField("pods -l cnpg.io/jobRole=full-recovery", ".items[*].status.phase", "Failed");
         assertThat(operator.type("kubectl get cluster latest")).doesNotContain("healthy");
-        operator.type("iptables -D " + outage);
+        operator.bringStoreBack();
         requireRecovered("latest", rows);
         assertThat(operator.type(
                         "find /var/volumes -maxdepth 2 -name 'pgdata_*' -o -name 'pg_wal_*' -o -name 'data_*'"))
@@ -317,15 +313,19 @@ final class ClusterStory {
     }
 
     /** Lets the client commit before, during and after these steps. Its numbers go on where the table ends. */
-    private void withClient(Steps steps) throws IOException {
+    private void withClient(String what, Steps steps) throws IOException {
         String next = operator.sql("service/prod-rw", "SELECT greatest(max(n), 0) + 1000 FROM ledger");
         operator.node().host().write("/root/client", CLIENT.replace("n = 1;", "n = " + next + ";"));
         operator.type(
-                "touch commits; systemd-run --quiet --collect --unit client --setenv HOME=/root bash /root/client");
+                "touch commits; : >times; systemd-run --quiet --collect --unit client --setenv HOME=/root bash /root/client");
         awaitCommits();
         steps.run();
         awaitCommits();
         operator.type("systemctl stop client");
+        System.out.println(
+                "longest pause of writes during " + what + ", in seconds: "
+                        + operator.type(
+                                "awk 'NR > 1 && $1 - last > most { most = $1 - last } { last = $1 } END { print most + 0 }' times"));
         operator.awaitSql("service/prod-rw", "SELECT count(*) FROM pg_stat_activity WHERE usename = 'app'", "0");
     }
 

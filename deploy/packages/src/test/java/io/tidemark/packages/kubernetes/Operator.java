@@ -4,16 +4,20 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.tidemark.packages.TestHost;
 import java.io.IOException;
+import java.util.stream.Stream;
 
 /** CloudNativePG on a node, with our plugin. The methods work in the namespace {@code shop}. */
 record Operator(Node node, ManualPage page) implements AutoCloseable {
     static final String ROWS = "SELECT count(*), md5(string_agg(n || note, '' ORDER BY n)) FROM ledger";
+    static final String OUTAGE = "INPUT -p tcp --dport 9000 -j REJECT --reject-with tcp-reset";
 
     /** {@code -Dtidemark.cnpg=DIR} names the operator: its program {@code manager} and its manifest. */
-    static Operator start(Node.Server server) throws IOException {
+    static Operator start(Node.Server server, String... mounts) throws IOException {
         String operator = System.getProperty("tidemark.cnpg", "");
         assumeFalse(operator.isEmpty(), "needs: CloudNativePG's operator");
-        Operator started = new Operator(Node.start(server, operator + ":/cnpg"), ManualPage.of("cloudnativepg.md"));
+        String[] all =
+                Stream.concat(Stream.of(operator + ":/cnpg"), Stream.of(mounts)).toArray(String[]::new);
+        Operator started = new Operator(Node.start(server, all), ManualPage.of("cloudnativepg.md"));
         // The node has two processors to give away.
         started.type("/scripts/node operator /cnpg\n"
                 + started.page.block("helm install").strip() + " --set replicas=1,sidecarResources.requests.cpu=10m");
@@ -53,6 +57,43 @@ record Operator(Node node, ManualPage page) implements AutoCloseable {
         String get = "kubectl get " + object + " -o jsonpath=" + TestHost.quoted("{" + path + "}");
         node.await("said=$(" + get + ") && [[ $said = *" + TestHost.quoted(words) + "* ]]");
         return type(get);
+    }
+
+    String awaitCondition(String cluster, String type, String words) throws IOException {
+        return awaitField("cluster " + cluster, ".status.conditions[?(@.type==\"" + type + "\")].message", words);
+    }
+
+    /** Lets the store refuse all connections. */
+    void takeStoreAway() throws IOException {
+        type("iptables -I " + OUTAGE);
+    }
+
+    void bringStoreBack() throws IOException {
+        type("iptables -D " + OUTAGE);
+    }
+
+    /** This is what {@code kubectl cnpg promote} does. */
+    void switchOver(String cluster, String pod) throws IOException {
+        type("kubectl patch cluster " + cluster
+                + " --subresource status --type merge -p '{\"status\":{\"targetPrimary\":\"" + pod
+                + "\",\"phase\":\"Switchover in progress\"}}'");
+        awaitField("cluster " + cluster, ".status.currentPrimary", pod);
+    }
+
+    /** Returns the command that prints the process of a pod's sidecar, as the host sees it. */
+    static String sidecarOf(String pod) {
+        return "for p in $(pgrep -f '[M]ain cnpg sidecar'); do ! grep -qz ^POD_NAME=" + pod
+                + " /proc/$p/environ || echo $p; done";
+    }
+
+    /** Sends a signal to those processes of a pod whose command lines match. */
+    void signal(String pod, String signal, String pattern) throws IOException {
+        type("kill -" + signal + " $(pgrep --ns $(" + sidecarOf(pod) + ") --nslist pid -f '" + pattern + "')");
+    }
+
+    void kill(String pod) throws IOException {
+        signal(pod, "KILL", "^(/controller/manager|postgres)");
+        type("kubectl delete pod " + pod + " --force --grace-period 0");
     }
 
     /** Waits until the primary streams to all other instances, and the operator has nothing left to do. */

@@ -2,11 +2,16 @@ package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.wal.KnownPostgres;
+import io.tidemark.pipeline.postgres.wal.RmgrId;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
+import io.tidemark.pipeline.postgres.wal.WalReader;
+import io.tidemark.pipeline.postgres.wal.WalRecord;
+import io.tidemark.pipeline.repository.stage.Buffers;
 import io.tidemark.pipeline.repository.stage.FileSource;
 import io.tidemark.pipeline.repository.stage.WalCipherStage;
 import io.tidemark.pipeline.repository.stage.WrittenEnd;
@@ -15,6 +20,10 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,6 +32,7 @@ import reactor.core.scheduler.Scheduler;
 /** Reads the server's own segments in {@code pg_wal}. For one round of questions: it does not wait twice for a key that is not available. */
 final class PgWalReader {
     private static final int BLOCK_BYTES = 1 << 16;
+    private static final int CHECKPOINT_SHUTDOWN = 0x00;
 
     private final Origin origin;
     private final ServerKeys server;
@@ -57,6 +67,34 @@ final class PgWalReader {
                         ? Mono.just(segment.end(origin.segmentSize()))
                         : WrittenEnd.of(segment, TimelineHistory.assumed(segment.timeline()), plaintext(segment)))
                 .defaultIfEmpty(Lsn.INVALID);
+    }
+
+    /** Emits whether the last record in the server's newest file with this position is a shutdown checkpoint that ends there. */
+    Mono<Boolean> endsWithShutdown(Lsn end) {
+        AtomicBoolean isLast = new AtomicBoolean();
+        Consumer<WalRecord> each = record -> isLast.set(record.resourceManager().equals(RmgrId.XLOG)
+                && record.operation() == CHECKPOINT_SHUTDOWN
+                && !record.end().isBefore(end));
+        return Mono.fromCallable(() -> newestFileWith(end.plus(-1)))
+                .subscribeOn(files)
+                .flatMap(segment -> Buffers.fold(
+                        plaintext(segment),
+                        () -> new WalReader(segment, TimelineHistory.assumed(segment.timeline()), each),
+                        (reader, buffer) -> reader.feed(buffer.nioBuffer())))
+                .then(Mono.fromSupplier(isLast::get));
+    }
+
+    private @Nullable WalSegmentName newestFileWith(Lsn position) throws IOException {
+        String place = WalSegmentName.of(TimelineId.FIRST, position, origin.segmentSize())
+                .toString()
+                .substring(8);
+        try (Stream<Path> all = Files.list(origin.directory().resolve("pg_wal"))) {
+            return all.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.matches("[0-9A-F]{8}" + place))
+                    .max(Comparator.naturalOrder())
+                    .map(WalSegmentName::parse)
+                    .orElse(null);
+        }
     }
 
     /** Emits the decrypted segment, given; nothing if there is no file. */

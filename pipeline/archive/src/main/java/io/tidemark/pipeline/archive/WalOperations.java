@@ -3,6 +3,7 @@ package io.tidemark.pipeline.archive;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.archive.request.PushSettings;
+import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.base.config.ArchiveGetSettings;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Configuration;
@@ -121,6 +122,16 @@ public final class WalOperations {
                                 "no server runs on " + dataDirectory, "start it, and run this command on its host")))
                 .subscribeOn(site.files())
                 .flatMap(settings -> site.postgres().connect(settings, SessionMode.SQL));
+    }
+
+    /** Emits whether the last WAL that a running standby has received is the shutdown checkpoint of its primary. Asks no repository. */
+    public Mono<Boolean> hasShutdownCheckpoint(Origin origin) {
+        return Mono.usingWhen(
+                        ownServer(site, origin.directory(), cluster.connection()),
+                        StandbyState::positions,
+                        PostgresConnection::close)
+                .flatMap(state -> new PgWalReader(origin, serverKeys(origin), OutageWatch.FOR_A_KEY, site.files())
+                        .endsWithShutdown(state.received()));
     }
 
     /** Returns a fetcher whose only repository fails because the configuration cannot be used. */

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.plugin;
 
 import io.tidemark.pipeline.base.failure.Detour;
+import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
 import io.tidemark.pipeline.plugin.cluster.PodPaths;
 import io.tidemark.pipeline.plugin.operator.Lifecycle;
@@ -8,18 +9,20 @@ import io.tidemark.pipeline.plugin.protocol.PluginServer;
 import io.tidemark.pipeline.plugin.protocol.Service;
 import io.tidemark.pipeline.plugin.recovery.EarlierAttempts;
 import io.tidemark.pipeline.plugin.recovery.RecoveryCall;
-import io.tidemark.pipeline.plugin.sidecar.BackupCall;
+import io.tidemark.pipeline.plugin.sidecar.Instance;
 import io.tidemark.pipeline.plugin.sidecar.Launcher;
-import io.tidemark.pipeline.plugin.sidecar.WalCalls;
+import io.tidemark.pipeline.plugin.sidecar.Sidecar;
 import io.tidemark.pipeline.runtime.Site;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import reactor.core.publisher.Mono;
 
 /**
  * Starts the servers of the plugin. Each runs until it is closed.
@@ -36,19 +39,30 @@ public record Plugin(Site site, Function<Throwable, String> words, Consumer<Stri
         return PluginServer.withTls(address, certificates, List.of(lifecycle.service()), words);
     }
 
+    /** Completes when the certificates have changed. The container then ends, and starts again with the new ones. */
+    public Mono<Void> untilRenewed(Path certificates) {
+        return Mono.fromCallable(() -> WholeFile.SMALL.utf8(certificates.resolve("tls.crt"))
+                        + WholeFile.SMALL.utf8(certificates.resolve("client.crt")))
+                .subscribeOn(site.files())
+                .repeatWhen(read -> read.delayElements(Duration.ofSeconds(5), site.files()))
+                .distinctUntilChanged()
+                .elementAt(1)
+                .doOnNext(renewed -> log.accept("the certificates have changed, so the plugin starts again"))
+                .then();
+    }
+
     /**
      * The sidecar of an instance.
      *
      * @param options those with which a command finds the configuration
      */
-    public PluginServer besideInstance(Path sockets, Path data, List<String> options, WalCalls.Daemon daemon) {
+    public Sidecar besideInstance(Path sockets, Path data, List<String> options, Instance.Daemon daemon) {
         EarlierAttempts.end(data, Path.of(PodPaths.TABLESPACES));
-        Launcher launcher = new Launcher(site.launcher(), options, data);
-        return PluginServer.onSocket(
+        Launcher launcher = new Launcher(site.launcher(), options, site.engine().environment(), data);
+        return new Sidecar(
+                new Instance(site, daemon, launcher, log),
                 sockets.resolve(Service.PLUGIN),
-                List.of(
-                        new WalCalls(daemon, launcher, site.files(), log).service(),
-                        new BackupCall(launcher, log).service()),
+                words,
                 failure -> told(failure, this::withWayToRun));
     }
 

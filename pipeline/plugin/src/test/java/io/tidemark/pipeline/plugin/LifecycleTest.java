@@ -136,9 +136,10 @@ final class LifecycleTest {
 
         assertThat(job.list("volumes"))
                 .map(one -> one.text("secret.secretName"))
-                .contains("old-keys")
-                .doesNotContain("keys");
-        assertThat(mounts(job.list("containers").get(0))).contains("/opt/tidemark", "/etc/tidemark");
+                .contains("old-keys", "keys");
+        assertThat(mounts(job.list("containers").get(0)))
+                .contains("/opt/tidemark", "/etc/tidemark")
+                .doesNotContain("/etc/tidemark-secrets/keys");
         assertThat(pod(SOURCE, SPEC).element()).isEqualTo(JsonParser.parseString(SPEC));
     }
 
@@ -159,6 +160,8 @@ final class LifecycleTest {
                 arguments(OURS.replace("'keys'", "'keys', 'root': 'abc'"), "wrong parameter root"),
                 arguments(OURS.replace("'keys'", "'keys', 'retention': '30'"), "retention: 30"),
                 arguments(OURS.replace("'keys'", "'keys', 'retention': '3m'"), "retention: 3m"),
+                arguments(OURS.replace("'keys'", "'keys', 'sidecarMemory': '1m'"), "sidecarMemory: 1m"),
+                arguments(OURS.replace("'keys'", "'keys', 'promotion': 'fast'"), "promotion: fast"),
                 arguments(OURS + ", " + SOURCE.replace("'old'", "'prod'"), "would archive under the same name"));
     }
 
@@ -185,17 +188,30 @@ final class LifecycleTest {
     }
 
     @Test
-    void clustersThatCannotBeProtected_areRefused_withTheReason() {
-        Map.of(
-                        OURS + ", 'replica': {'enabled': true}",
-                        "replica cluster",
-                        OURS + ", 'replica': {'primary': 'other'}",
-                        "replica cluster",
-                        SOURCE.replace("{'source'", "{'volumeSnapshots': {}, 'source'"),
-                        "volume snapshots")
-                .forEach((specification, reason) ->
-                        assertThatThrownBy(() -> pod(specification, SPEC)).hasMessageContaining(reason));
-        assertThat(pod(OURS + ", 'replica': {'primary': 'prod'}", SPEC).list("initContainers"))
-                .hasSize(2);
+    void recoveryFromVolumeSnapshots_isRefused_withTheReason() {
+        assertThatThrownBy(
+                        () -> job(SOURCE.replace("{'source'", "{'volumeSnapshots': {}, 'source'"), "snapshot-recovery"))
+                .hasMessageContaining("volume snapshots");
+    }
+
+    @Test
+    void replicaCluster_getsTheSourcesSecret_andKeepsItsPodsWhenItIsPromoted() {
+        String replica = OURS + ", " + SOURCE + ", 'replica': {'enabled': true, 'source': 'old'}";
+        JsonPath pod = pod(replica, SPEC);
+
+        assertThat(mounts(pod.list("initContainers").get(1)))
+                .contains("/etc/tidemark", "/etc/tidemark-secrets/old-keys");
+        assertThat(pod(replica.replace("'enabled': true", "'enabled': false"), SPEC))
+                .isEqualTo(pod);
+    }
+
+    @Test
+    void sizeOfTheSidecar_isRequestAndLimitOfBothContainers() {
+        JsonPath pod = pod(OURS.replace("'keys'", "'keys', 'sidecarCPU': '500m', 'sidecarMemory': '1Gi'"), SPEC);
+
+        assertThat(pod.list("initContainers"))
+                .allSatisfy(one -> assertThat(one.texts("resources.requests"))
+                        .isEqualTo(one.texts("resources.limits"))
+                        .isEqualTo(Map.of("cpu", "500m", "memory", "1Gi")));
     }
 }

@@ -56,7 +56,8 @@ public final class PluginClient implements AutoCloseable {
 
     /** Returns a Cluster named prod with these fields in its specification. They are written with single quotes. */
     public static String cluster(String specification) {
-        return ("{'metadata': {'name': 'prod', 'uid': 'one'}, 'spec': {" + specification + "}}").replace('\'', '"');
+        return ("{'metadata': {'name': 'prod', 'namespace': 'shop', 'uid': 'one'}, 'spec': {" + specification + "}}")
+                .replace('\'', '"');
     }
 
     @Override

@@ -10,11 +10,14 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.console.Output;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.daemon.Signals;
+import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.plugin.Plugin;
 import io.tidemark.pipeline.plugin.cluster.PodPaths;
 import io.tidemark.pipeline.plugin.operator.ProgramCopy;
 import io.tidemark.pipeline.plugin.protocol.PluginServer;
+import io.tidemark.pipeline.plugin.sidecar.Instance;
+import io.tidemark.pipeline.plugin.sidecar.Sidecar;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +43,7 @@ import reactor.core.publisher.Sinks;
         subcommands = {
             CnpgCommand.Operator.class,
             CnpgCommand.Install.class,
-            CnpgCommand.Sidecar.class,
+            CnpgCommand.BesideInstance.class,
             CnpgCommand.Recovery.class
         })
 public final class CnpgCommand {
@@ -49,12 +52,12 @@ public final class CnpgCommand {
         return new Plugin(context.site(), ErrorText::of, log::println);
     }
 
-    /** Serves until SIGTERM, which is the usual end of a container. */
-    private static ExitCode untilTold(Supplier<PluginServer> start) {
+    /** Serves until SIGTERM, which is the usual end of a container, or until the other reason comes. */
+    private static ExitCode untilTold(Supplier<PluginServer> start, Mono<Void> other) {
         Sinks.Empty<Void> told = Sinks.empty();
         Signals.handle("TERM", () -> told.emitEmpty(Sinks.EmitFailureHandler.FAIL_FAST));
         try (PluginServer unused = start.get()) {
-            awaitDone(told.asMono());
+            awaitDone(Mono.firstWithSignal(told.asMono(), other));
             return ExitCode.DONE;
         }
     }
@@ -90,8 +93,10 @@ public final class CnpgCommand {
 
         @Override
         public ExitCode run(CommandContext context) {
-            return untilTold(() -> plugin(context)
-                    .besideOperator(new InetSocketAddress(port), Path.of(certificates), image, resources));
+            Path directory = Path.of(certificates);
+            return untilTold(
+                    () -> plugin(context).besideOperator(new InetSocketAddress(port), directory, image, resources),
+                    plugin(context).untilRenewed(directory));
         }
     }
 
@@ -114,18 +119,20 @@ public final class CnpgCommand {
 
         @Override
         public ExitCode run(CommandContext context) {
-            return untilTold(() -> plugin(context).besideRecovery(Path.of(places.sockets), Path.of(places.data)));
+            return untilTold(
+                    () -> plugin(context).besideRecovery(Path.of(places.sockets), Path.of(places.data)), Mono.never());
         }
     }
 
     @Command(name = "sidecar", header = "Runs the daemon beside an instance, and answers its instance manager.")
-    static final class Sidecar implements Verb {
+    static final class BesideInstance implements Verb, Instance.Daemon {
         private static final Duration BETWEEN_READINGS = Duration.ofSeconds(3);
 
         @Mixin
         Places places = new Places();
 
         private final Sinks.One<ServedWork> work = Sinks.one();
+        private volatile @Nullable ServedWork running;
         private volatile @Nullable UsageError unusable;
 
         /** The server starts only when this socket exists. So it is there even while the configuration cannot be used. */
@@ -136,12 +143,19 @@ public final class CnpgCommand {
             Optional.ofNullable(context.options().file(context.workingDirectory()))
                     .ifPresent(file -> options.addAll(List.of("--config", file.toString())));
             context.options().set().forEach(setting -> options.addAll(List.of("--set", setting)));
-            try (PluginServer unused = plugin(context)
-                    .besideInstance(Path.of(places.sockets), Path.of(places.data), options, this::withService)) {
+            try (Sidecar sidecar =
+                    plugin(context).besideInstance(Path.of(places.sockets), Path.of(places.data), options, this)) {
                 while (!isUsable(daemon, context)) {
                     awaitDone(Mono.delay(BETWEEN_READINGS, context.files()));
                 }
-                return daemon.run(context, started -> work.emitValue(started, Sinks.EmitFailureHandler.FAIL_FAST));
+                return daemon.run(context, (started, ending) -> {
+                    running = started;
+                    work.emitValue(started, Sinks.EmitFailureHandler.FAIL_FAST);
+                    Signals.handle("TERM", () -> {
+                        sidecar.archiveWhatIsLeft();
+                        ending.end("SIGTERM");
+                    });
+                });
             }
         }
 
@@ -162,7 +176,13 @@ public final class CnpgCommand {
             return unusable == null;
         }
 
-        private Mono<Void> withService(Function<Service, Mono<Void>> steps) {
+        @Override
+        public Optional<Standing> standing() {
+            return Optional.ofNullable(running).map(ServedWork::standing);
+        }
+
+        @Override
+        public Mono<Void> with(Function<Service, Mono<Void>> steps) {
             UsageError why = unusable;
             return why != null ? Mono.error(why) : work.asMono().flatMap(started -> started.with(steps));
         }

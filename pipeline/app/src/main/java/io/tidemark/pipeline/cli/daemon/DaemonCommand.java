@@ -15,7 +15,7 @@ import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.runtime.FileThreads;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -46,13 +46,13 @@ public final class DaemonCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return run(context, work -> {});
+        return run(context, (work, daemon) -> {});
     }
 
-    /** @param other gets the daemon's work, to answer calls that come another way */
-    ExitCode run(CommandContext context, Consumer<ServedWork> other) {
+    /** @param other gets the daemon before it runs, to answer calls that come another way */
+    ExitCode run(CommandContext context, BiConsumer<ServedWork, Daemon> other) {
         ServedWork work = new ServedWork(kind(), context.site(), ScheduledBackupCommand.words(context));
-        other.accept(work);
+
         FileThreads threads = new FileThreads("daemon");
         Daemon daemon = new Daemon(
                 setup(context),
@@ -62,6 +62,7 @@ public final class DaemonCommand implements Verb {
                 context.clock(),
                 context.site().events());
         daemon.obeySignals();
+        other.accept(work, daemon);
         awaitDone(daemon.run().doFinally(signal -> threads.dispose()));
         return ExitCode.DONE;
     }

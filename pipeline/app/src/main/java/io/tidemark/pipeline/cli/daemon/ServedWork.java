@@ -9,6 +9,7 @@ import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
 import io.tidemark.pipeline.daemon.metrics.MetricsPort;
+import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.daemon.notify.Notifications;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
@@ -145,6 +146,10 @@ final class ServedWork implements DaemonWork {
         return now == null
                 ? Mono.just(new CallOutcome.Declined("the daemon has no configuration yet"))
                 : now.calls().handle(call, output);
+    }
+
+    Standing standing() {
+        return metrics.now();
     }
 
     /** Works with the service that is in force, as soon as there is one. */

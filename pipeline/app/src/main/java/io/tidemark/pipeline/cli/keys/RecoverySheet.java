@@ -98,6 +98,7 @@ public final class RecoverySheet {
                 .repositories(List.of(first.name()))
                 .get(0)
                 .place();
+        lines.addAll(KubernetesSheet.lines(report, place, settingsOf(first.name(), configuration), configuration));
         lines.addAll(restore(report, first.name(), place, configuration));
         for (InitReport.Made other :
                 report.repositories().subList(1, report.repositories().size())) {
@@ -239,7 +240,7 @@ public final class RecoverySheet {
     }
 
     /** Returns the settings without which the key server of pg_tde does not answer. */
-    private static List<String> ciphers(EffectiveConfiguration configuration) {
+    static List<String> ciphers(EffectiveConfiguration configuration) {
         return configuration.lines().stream()
                 .filter(line ->
                         line.key().startsWith("keys.tde.") && line.origin().isGiven())

@@ -67,6 +67,8 @@ public enum Concern {
     TIMELINE_UNREACHABLE("closure", REPOSITORY, BY_ALL, "no restore reaches a timeline", "check"),
     PRODUCTION_UNCERTAIN(
             "restore", REPOSITORY, BY_ALL, "it is not certain which system or timeline is production", "check"),
+    COMMITS_LEFT_OUT(
+            "restore", REPOSITORY, BY_ALL, "a promotion has left out commits that the archive has", "timeline"),
     REHEARSAL_FAILED("rehearsal", REPOSITORY, BY_ALL, "the last rehearsal has failed", "rehearse");
 
     /** Whether the cluster has one finding, or each repository has its own. */
@@ -135,6 +137,7 @@ public enum Concern {
                         REHEARSAL_FAILED,
                         WAL_OLD,
                         OLD_WAL_MISSING,
+                        COMMITS_LEFT_OUT,
                         REPOSITORY_FULL)
                 .contains(this);
     }

@@ -84,6 +84,7 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                 Concern.REPOSITORY_UNREADABLE,
                 Concern.REPOSITORY_LEFT,
                 Concern.PRODUCTION_UNCERTAIN,
+                Concern.COMMITS_LEFT_OUT,
                 Concern.TIMELINE_UNREACHABLE);
     }
 
@@ -151,12 +152,23 @@ record RepositoryHealth(Observation seen, Observation.Repository repository, Fin
                 judgeWalAge(window);
             }
         }
+        inUse.leftOut().forEach(this::judgeLeftOut);
         inUse.stillWritten()
                 .forEach(
                         text -> found.warn(
                                 Concern.PRODUCTION_UNCERTAIN,
                                 repository + ": " + text,
                                 "a restore leaves these commits out. Stop the server that writes them; or, if it is production: `tidemark timeline --abandon N --undo`"));
+    }
+
+    private void judgeLeftOut(TimelinesInUse.LeftOut left) {
+        String number = Long.toString(left.timeline().number());
+        found.warn(
+                Concern.COMMITS_LEFT_OUT,
+                repository + ": a promotion at " + left.branch() + " has left out "
+                        + Plural.of(left.commits(), "commit") + " of timeline " + number,
+                "to get their rows, make a copy with " + ShownCommand.of("restore", "--timeline", number, "--to", "DIR")
+                        + ". This warning ends when that WAL expires");
     }
 
     /** It is a failure if nothing can be restored from any repository, unless the cluster is too new to have a backup. */

@@ -67,7 +67,7 @@ final class HarmlessHintsTest {
         }
     }
 
-    /** One allowed text names the tool only for clusters without pg_tde, and others warn of it. Two drop an empty database and a role that the same command has made. */
+    /** One allowed text names the tool only for clusters without pg_tde, and others warn of it. Two drop an empty database and a role that the same command has made, and one an option. */
     @Test
     void noTextOfTheProgram_namesADestructiveTool() throws IOException {
         Path root = Path.of(System.getProperty("tidemark.root"));
@@ -89,6 +89,7 @@ final class HarmlessHintsTest {
                             .allMatch(text -> text.contains("on each of them pg_checksums --enable")
                                     || text.contains("are unsafe here")
                                     || text.strip().equals("DROP DATABASE tidemark_close_files;")
+                                    || text.endsWith("'DROP hostaddr'))")
                                     || (file.endsWith("LoadCommands.java") && text.matches("DROP (OWNED BY|ROLE) ")));
                 }
             }

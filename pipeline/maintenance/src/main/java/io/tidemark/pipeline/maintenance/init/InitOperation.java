@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -100,6 +101,7 @@ public record InitOperation(Site site, ClusterSettings cluster) {
                         new InitTarget(repository.name(), repository.requirement(), site.newRoot(cluster, repository)))
                 .toList();
         prepareKeys.run();
+        requireOwnRoots();
         GenerationMaker maker = new GenerationMaker(site.keys().recipients(), site.clock());
         InitAdmission admission = new InitAdmission(system(), mode, site.clock(), ProductVersion.text(), site.cpu());
         InitReport report = new Initialise(
@@ -118,6 +120,24 @@ public record InitOperation(Site site, ClusterSettings cluster) {
             }
         }
         return report;
+    }
+
+    /** Fails for a root of another namespace. CloudNativePG sets these two variables in its pods. */
+    public void requireOwnRoots() {
+        Map<String, String> environment = site.engine().environment();
+        String namespace = environment.get("NAMESPACE");
+        LocalSystem local = namespace != null && environment.containsKey("CLUSTER_NAME") ? system() : null;
+        for (RepositorySettings settings : repositories()) {
+            if (namespace != null
+                    && local != null
+                    && settings.required()
+                    && await(site.hasMarker(cluster, settings))
+                    && hasKeyset(settings)) {
+                try (Repository repository = await(site.open(cluster, settings))) {
+                    Owners.of(repository).requireOpenTo(namespace, local.system());
+                }
+            }
+        }
     }
 
     /** Returns a warning for each other cluster that lacks one of the repositories. All clusters of a configuration share them. */

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.plugin.cluster;
 import io.tidemark.pipeline.base.config.declaration.SettingType;
 import io.tidemark.pipeline.base.failure.UsageError;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,6 +55,13 @@ public record ArchiveChoice(String secret, String cluster, Parameters parameters
                     parameters.where() + " has retention: " + typed + ", so nothing expires",
                     "write a number of hours, days or weeks, such as 14d. Write months as days, because m can also mean minutes");
         }
+    }
+
+    /** Returns the options with which {@code archive-get} asks only the repositories that the parameters name. */
+    public List<String> repositoryOptions() {
+        return parameters.list("repository").stream()
+                .map("--repository="::concat)
+                .toList();
     }
 
     /** For Barman, 3m is three months. */

@@ -5,12 +5,15 @@ import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.plugin.protocol.Service;
 import io.tidemark.pipeline.postgres.SqlText;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** A {@code Cluster} of CloudNativePG. The operator sends it with each call. */
 public record ClusterObject(JsonPath json) {
     private static final String OWN = "the plugin " + Service.PLUGIN + " in spec.plugins";
+    private static final String RECOVERED = "spec.bootstrap.recovery.source";
+    private static final String FOLLOWED = "spec.replica.source";
 
     public static ClusterObject parse(String text) {
         return new ClusterObject(JsonPath.parse(text));
@@ -25,28 +28,47 @@ public record ClusterObject(JsonPath json) {
         return own().map(plugin -> ArchiveChoice.of(new Parameters(OWN, plugin.texts("parameters")), name()));
     }
 
-    /** Does the same for a pod that must start in any case. Its sidecar names the mistake when it is asked to archive. */
+    public String namespace() {
+        return json.text("metadata.namespace");
+    }
+
+    /**
+     * Does the same for a pod that must start in any case. Its sidecar names the mistake when it is asked to archive. A replica cluster needs a
+     * sidecar even if it does not archive.
+     */
     public Optional<ArchiveChoice> archiveOfPod() {
         try {
-            return archive();
-        } catch (UsageError mistake) {
+            requireDestination();
+            return archive().or(() -> external(json.text(FOLLOWED)).map(any -> ArchiveChoice.NOWHERE));
+        } catch (UsageError | RefusedForSafety mistake) {
             return Optional.of(ArchiveChoice.NOWHERE);
         }
+    }
+
+    public boolean archives() {
+        return own().isPresent();
+    }
+
+    /** Returns those of the entry in {@code spec.plugins}, unchecked. */
+    public Parameters parameters() {
+        return new Parameters(
+                OWN, own().map(plugin -> plugin.texts("parameters")).orElse(Map.of()));
     }
 
     /** Fails if WAL and backups could go to a place that the user does not mean. */
     public void requireDestination() {
         Optional<String> own = archive().map(ArchiveChoice::cluster);
-        if (own.isPresent() && own.equals(sourceName())) {
+        if (own.isPresent() && (own.equals(nameAt(RECOVERED)) || own.equals(nameAt(FOLLOWED)))) {
             throw new RefusedForSafety(
-                    "the Cluster is recovered from cluster " + own.get() + ", and would archive under the same name",
+                    "the Cluster gets its rows from cluster " + own.get() + ", and would archive under the same name",
                     "give " + OWN + " a new name, such as the parameter cluster: " + own.get() + "-2");
         }
     }
 
     /** Fails for a parameter that is not known. It may be meant as the name of the cluster, so no repository is made under another one. */
     public void requireKnownParameters() {
-        archive().ifPresent(own -> own.parameters().allowing("secret", "cluster", "retention", "root"));
+        var unused = parameters()
+                .allowing("secret", "cluster", "retention", "root", "promotion", SidecarSize.CPU, SidecarSize.MEMORY);
     }
 
     /** Fails for any mistake in the plugin's entry, also for one that does not stop archiving. */
@@ -56,12 +78,15 @@ public record ClusterObject(JsonPath json) {
             requireDestination();
             requireArchiver();
             archive().ifPresent(ArchiveChoice::requireRetention);
+            new SidecarSize(parameters()).requireUsable();
+            var unusedChoice = parameters().oneOf("promotion", "durability", "availability");
         }
+        var unused = followed();
     }
 
     /** A mistake in the external cluster matters only to the recovery. */
-    private Optional<String> sourceName() {
-        String name = json.text("spec.bootstrap.recovery.source");
+    private Optional<String> nameAt(String field) {
+        String name = json.text(field);
         return external(name)
                 .map(plugin -> new Parameters(name, plugin.texts("parameters"))
                         .get("cluster")
@@ -74,7 +99,25 @@ public record ClusterObject(JsonPath json) {
 
     /** Returns the archive from which the Cluster is recovered; empty if that is not Tidemark's. */
     public Optional<ArchiveChoice> source() {
-        String name = json.text("spec.bootstrap.recovery.source");
+        return archiveAt(RECOVERED);
+    }
+
+    /** Returns the archive that the Cluster follows whenever it is a replica cluster; empty if that is not Tidemark's. */
+    public Optional<ArchiveChoice> followed() {
+        return archiveAt(FOLLOWED);
+    }
+
+    /** Does the same for a pod that must start in any case. */
+    public Optional<ArchiveChoice> followedByPod() {
+        try {
+            return followed();
+        } catch (UsageError mistake) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<ArchiveChoice> archiveAt(String field) {
+        String name = json.text(field);
         return external(name)
                 .map(plugin -> ArchiveChoice.of(
                         new Parameters("the external cluster " + name, plugin.texts("parameters"))
@@ -104,18 +147,10 @@ public record ClusterObject(JsonPath json) {
         }
     }
 
-    /** Fails for what the plugin cannot protect. In both cases the operator would take a doubt for the end of the WAL. */
+    /** Fails for a recovery in which the operator would take a doubt for the end of the WAL. */
     public void requireSupported() {
-        if (isReplica()
-                && (own().isPresent()
-                        || sourceName().isPresent()
-                        || external(json.text("spec.replica.source")).isPresent())) {
-            throw new NotInThisVersion(
-                    "Tidemark's plugin does not work in a replica cluster",
-                    "let the replica cluster stream from its source, and add the plugin after its promotion");
-        }
         if (json.at("spec.bootstrap.recovery.volumeSnapshots").exists()
-                && sourceName().isPresent()) {
+                && nameAt(RECOVERED).isPresent()) {
             throw new NotInThisVersion(
                     "Tidemark's plugin does not recover from volume snapshots",
                     "remove spec.bootstrap.recovery.volumeSnapshots, and Tidemark restores its own backup");
@@ -123,7 +158,7 @@ public record ClusterObject(JsonPath json) {
     }
 
     /** Source: CloudNativePG 1.30, {@code Cluster.IsReplica}. */
-    private boolean isReplica() {
+    public boolean isReplica() {
         JsonPath replica = json.at("spec.replica");
         if (replica.at("enabled").exists()) {
             return replica.text("enabled").equals("true");

@@ -40,6 +40,19 @@ public record JsonPath(JsonElement element) {
         return at(path).element() instanceof JsonPrimitive value ? value.getAsString() : "";
     }
 
+    /** Returns 0 if the field is missing. */
+    public long number(String path) {
+        return at(path).element() instanceof JsonPrimitive value && value.isNumber() ? value.getAsLong() : 0;
+    }
+
+    public Map<String, JsonPath> fields(String path) {
+        Map<String, JsonPath> fields = new TreeMap<>();
+        if (at(path).element() instanceof JsonObject object) {
+            object.asMap().forEach((name, value) -> fields.put(name, new JsonPath(value)));
+        }
+        return fields;
+    }
+
     public List<JsonPath> list(String path) {
         return at(path).element() instanceof JsonArray items
                 ? items.asList().stream().map(JsonPath::new).toList()

@@ -16,5 +16,11 @@ public final class PodPaths {
     /** The user's Secret. */
     public static final String CONFIGURATION = "/etc/tidemark";
 
+    /** Has a directory for each Secret of another archive, such as the source of a replica cluster. */
+    public static final String OTHER_SECRETS = "/etc/tidemark-secrets";
+
+    /** Is empty in each new pod. */
+    public static final String STATE = "/var/lib/tidemark";
+
     private PodPaths() {}
 }

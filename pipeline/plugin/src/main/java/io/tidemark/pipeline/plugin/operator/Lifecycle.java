@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.pipeline.plugin.cluster.ArchiveChoice;
 import io.tidemark.pipeline.plugin.cluster.ClusterObject;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
+import io.tidemark.pipeline.plugin.cluster.SidecarSize;
 import io.tidemark.pipeline.plugin.protocol.Fields;
 import io.tidemark.pipeline.plugin.protocol.Service;
 import java.util.List;
@@ -29,7 +30,10 @@ public record Lifecycle(String image, JsonPath resources) {
 
         boolean isJob = object.text("kind").equals("Job");
         String path = isJob ? "spec.template.spec" : "spec";
-        PodSpec pod = new PodSpec(object.at(path).element().getAsJsonObject(), image, resources);
+        PodSpec pod = new PodSpec(
+                object.at(path).element().getAsJsonObject(),
+                image,
+                new SidecarSize(cluster.parameters()).over(resources));
         String role = isJob ? object.texts("metadata.labels").getOrDefault(ROLE, "") : "instance";
         // A refusal keeps the pod from being made, so it is only for a Cluster that has no database yet.
         if (List.of("initdb", "import", "pgbasebackup", "full-recovery").contains(role)) {
@@ -42,7 +46,7 @@ public record Lifecycle(String image, JsonPath resources) {
                             source -> pod.addRecovery(source, archive.stream().toList()));
         } else if (archive.isPresent()) {
             if (!isJob) {
-                pod.addSidecar(archive.get());
+                pod.addSidecar(archive.get(), cluster.followedByPod().stream().toList());
             }
             if (cluster.loadsPgTde()
                     && List.of("instance", "join", "major-upgrade").contains(role)) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.tidemark.pipeline.plugin.cluster.ArchiveChoice;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
+import io.tidemark.pipeline.plugin.cluster.OtherSecret;
 import io.tidemark.pipeline.plugin.cluster.PodPaths;
 import io.tidemark.pipeline.plugin.protocol.Service;
 import java.util.List;
@@ -24,17 +25,24 @@ record PodSpec(JsonObject json, String image, JsonPath resources) {
     private static final String LAUNCHER = PodPaths.PROGRAM + "/bin/tidemark";
     private static final String SCRIPTS = PodPaths.PROGRAM + "/" + PodPaths.SCRIPTS;
     private static final String PROGRAM = "tidemark-program";
-    private static final String STATE = "/var/lib/tidemark";
+    private static final int METRICS_PORT = 9797;
     private static final Gson GSON = new Gson();
 
     /** Mode 0440. Tidemark refuses keys that everybody may read. */
     private static final int KEYS_MODE = 288;
 
-    /** For the pod of an instance. The server's container gets neither the program nor the keys. */
-    void addSidecar(ArchiveChoice archive) {
+    /**
+     * For the pod of an instance. The server's container gets neither the program nor the keys.
+     *
+     * @param followed the source of a replica cluster, if there is one
+     */
+    void addSidecar(ArchiveChoice archive, List<ArchiveChoice> followed) {
         // The daemon must see the server's processes to archive ahead, to read its files, and to hold its promotion.
         json.addProperty("shareProcessNamespace", true);
-        addServer(List.of(SCRIPTS + "/keep-running", LAUNCHER, "cnpg", "sidecar"), archive, List.of());
+        JsonObject sidecar =
+                addServer(List.of(SCRIPTS + "/keep-running", LAUNCHER, "cnpg", "sidecar"), archive, followed);
+        put(sidecar, "ports", "name", Map.of("name", "tidemark", "containerPort", METRICS_PORT, "protocol", "TCP"));
+        put(json, "initContainers", "name", sidecar);
     }
 
     /**
@@ -43,8 +51,10 @@ record PodSpec(JsonObject json, String image, JsonPath resources) {
      * @param own where the new Cluster will archive, if it does
      */
     void addRecovery(ArchiveChoice source, List<ArchiveChoice> own) {
-        addServer(List.of(LAUNCHER, "cnpg", "recovery"), source, own);
-        configure(main(), source, own);
+        JsonObject sidecar = addServer(List.of(LAUNCHER, "cnpg", "recovery"), source, own);
+        own.forEach(archive -> setVariables(sidecar, archive.variables()));
+        put(json, "initContainers", "name", sidecar);
+        configure(main(), source);
     }
 
     /** Lets the operator find the scripts for pg_tde before PostgreSQL's programs. Only a shell knows the image's own PATH. */
@@ -57,13 +67,11 @@ record PodSpec(JsonObject json, String image, JsonPath resources) {
         }
     }
 
-    private void addServer(List<String> command, ArchiveChoice archive, List<ArchiveChoice> others) {
+    private JsonObject addServer(List<String> command, ArchiveChoice archive, List<ArchiveChoice> others) {
         addProgram();
         put(json, "volumes", "name", Map.of("name", "tidemark-state", "emptyDir", Map.of()));
         put(json, "volumes", "name", Map.of("name", "tidemark-scratch", "emptyDir", Map.of()));
-        // A Secret that is missing must stop archiving, and not the database.
-        Map<String, Object> secret = Map.of("secretName", archive.secret(), "defaultMode", KEYS_MODE, "optional", true);
-        put(json, "volumes", "name", Map.of("name", "tidemark-secret", "secret", secret));
+        addSecret("tidemark-secret", archive);
         // Other plugins use a volume of the same name.
         put(json, "volumes", "name", Map.of("name", "plugins", "emptyDir", Map.of()));
         mount(main(), "plugins", PodPaths.SOCKETS, Map.of());
@@ -74,7 +82,11 @@ record PodSpec(JsonObject json, String image, JsonPath resources) {
                 sidecar.add(field, main().get(field).deepCopy());
             }
         }
-        configure(sidecar, archive, others);
+        configure(sidecar, archive);
+        for (ArchiveChoice other : others) {
+            addSecret("tidemark-other-secret", other);
+            mount(sidecar, "tidemark-other-secret", new OtherSecret(other).mountPath(), Map.of("readOnly", true));
+        }
         mount(
                 sidecar,
                 PROGRAM,
@@ -95,6 +107,13 @@ record PodSpec(JsonObject json, String image, JsonPath resources) {
                         "failureThreshold",
                         300)));
         put(json, "initContainers", "name", sidecar);
+        return sidecar;
+    }
+
+    /** A Secret that is missing must stop archiving, and not the database. */
+    private void addSecret(String volume, ArchiveChoice archive) {
+        Map<String, Object> secret = Map.of("secretName", archive.secret(), "defaultMode", KEYS_MODE, "optional", true);
+        put(json, "volumes", "name", Map.of("name", volume, "secret", secret));
     }
 
     private void addProgram() {
@@ -116,16 +135,18 @@ record PodSpec(JsonObject json, String image, JsonPath resources) {
     }
 
     /** Gives a container all that the command {@code tidemark} needs. */
-    private static void configure(JsonObject container, ArchiveChoice archive, List<ArchiveChoice> others) {
+    private static void configure(JsonObject container, ArchiveChoice archive) {
         mount(container, PROGRAM, PodPaths.PROGRAM, Map.of("readOnly", true));
         mount(container, "tidemark-secret", PodPaths.CONFIGURATION, Map.of("readOnly", true));
-        mount(container, "tidemark-state", STATE, Map.of());
+        mount(container, "tidemark-state", PodPaths.STATE, Map.of());
         Map<String, String> variables = new TreeMap<>(archive.variables());
-        others.stream()
-                .filter(other -> other.secret().equals(archive.secret()))
-                .forEach(other -> variables.putAll(other.variables()));
+
         variables.put("TIDEMARK_DEFAULT_CLUSTER", archive.cluster());
-        variables.put("XDG_STATE_HOME", STATE);
+        variables.put("XDG_STATE_HOME", PodPaths.STATE);
+        setVariables(container, variables);
+    }
+
+    private static void setVariables(JsonObject container, Map<String, String> variables) {
         // Kubernetes would replace $(NAME) in a value.
         variables.forEach((name, value) ->
                 put(container, "env", "name", Map.of("name", name, "value", value.replace("$", "$$"))));

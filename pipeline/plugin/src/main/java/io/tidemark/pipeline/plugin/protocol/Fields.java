@@ -62,6 +62,10 @@ public record Fields(UnknownFieldSet set) {
         return with(field, UnknownFieldSet.Field.newBuilder().addVarint(number));
     }
 
+    public Fields withDouble(int field, double number) {
+        return with(field, UnknownFieldSet.Field.newBuilder().addFixed64(Double.doubleToLongBits(number)));
+    }
+
     public Fields with(int field, Fields message) {
         return with(
                 field,

@@ -42,6 +42,14 @@ public record Service(String name, int kind, Map<String, UnaryOperator<Fields>> 
                 "cnpgi.backup.v1.Backup", 3, Map.of("GetCapabilities", any -> capabilities, "Backup", backup));
     }
 
+    public static Service metrics(UnaryOperator<Fields> define, UnaryOperator<Fields> collect) {
+        Fields capabilities = Fields.NONE.with(1, ofType(1));
+        return new Service(
+                "cnpgi.metrics.v1.Metrics",
+                10,
+                Map.of("GetCapabilities", any -> capabilities, "Define", define, "Collect", collect));
+    }
+
     public static Service recovery(UnaryOperator<Fields> restore) {
         Fields capabilities = Fields.NONE.with(1, Fields.NONE.with(1, 1));
         return new Service(

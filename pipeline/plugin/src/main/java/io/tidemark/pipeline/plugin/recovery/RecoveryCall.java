@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.base.control.Await.await;
 
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.UsageError;
@@ -11,6 +12,7 @@ import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.plugin.cluster.ArchiveChoice;
 import io.tidemark.pipeline.plugin.cluster.ClusterObject;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
+import io.tidemark.pipeline.plugin.cluster.OtherSecret;
 import io.tidemark.pipeline.plugin.cluster.Parameters;
 import io.tidemark.pipeline.plugin.cluster.PodPaths;
 import io.tidemark.pipeline.plugin.protocol.Fields;
@@ -28,9 +30,11 @@ import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.OldCluster;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.run.Restored;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
+import io.tidemark.pipeline.runtime.Occasion;
 import io.tidemark.pipeline.runtime.Site;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,15 +66,15 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
         ArchiveChoice source = cluster.source()
                 .orElseThrow(() -> new UsageError(
                         "spec.bootstrap.recovery.source names no external cluster with Tidemark's plugin"));
-        cluster.archive().filter(own -> own.secret().equals(source.secret())).ifPresent(this::requireUnused);
+        cluster.archive().ifPresent(own -> requireUnused(own, source));
         JsonPath target = cluster.json().at("spec.bootstrap.recovery.recoveryTarget");
         EarlierAttempts attempts = new EarlierAttempts(
                 data, Path.of(PodPaths.TABLESPACES), cluster.json().text("metadata.uid"));
         attempts.remove()
                 .forEach(removed -> log.accept("removed " + removed + ", which an earlier attempt has restored"));
         attempts.claimTablespaces();
-        try (Restore restore =
-                new Restore(site, source.cluster(), order(source, target), new Answers(source.parameters(), log))) {
+        try (Restore restore = new Restore(
+                site, source.cluster(), order(cluster, source, target), new Answers(source.parameters(), log))) {
             Restore.Planned planned = restore.plan(RunMode.APPLY);
             requireFitting(planned.plan(), cluster, target);
             Restored done = restore.run(planned, Progress.silent(), other -> requireFitting(other, cluster, target));
@@ -86,7 +90,7 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
         }
     }
 
-    private RestoreOrder order(ArchiveChoice source, JsonPath target) {
+    private RestoreOrder order(ClusterObject cluster, ArchiveChoice source, JsonPath target) {
         Destination destination = new Destination(
                 data,
                 Map.of(),
@@ -97,9 +101,10 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
                 null,
                 KeyChoice.ORIGINS,
                 ConfigChoice.OF_OPERATOR);
+        RestoreRequest request = new RestoreRequest(
+                ClusterTarget.goal(target, source.parameters().list("branch"), site.clock()), destination);
         return new RestoreOrder(
-                new RestoreRequest(
-                        ClusterTarget.goal(target, source.parameters().list("branch"), site.clock()), destination),
+                cluster.isReplica() ? request.asStandby(new Standby("", "")) : request,
                 new RestoreOrder.Sources(source.parameters().list("repository"), null, RestoreOrder.Saved.UNDECIDED),
                 null,
                 "",
@@ -111,7 +116,27 @@ public record RecoveryCall(Site site, Path data, Consumer<String> log) {
     }
 
     /** An earlier recovery under the same name has taken the timeline that this one will get. */
-    private void requireUnused(ArchiveChoice own) {
+    private void requireUnused(ArchiveChoice own, ArchiveChoice source) {
+        if (own.secret().equals(source.secret())) {
+            requireUnused(own, site);
+            return;
+        }
+        Site other = site.forFile(
+                ConfigurationReader.read(
+                        null,
+                        List.of(),
+                        new OtherSecret(own).environment(site.engine().environment()),
+                        data),
+                Occasion.COMMAND,
+                site.events());
+        try {
+            requireUnused(own, other);
+        } finally {
+            other.close();
+        }
+    }
+
+    private static void requireUnused(ArchiveChoice own, Site site) {
         ClusterSettings cluster = site.configuration().cluster(own.cluster());
         for (RepositorySettings repository : site.configuration().repositories(List.of())) {
             if (repository.required()

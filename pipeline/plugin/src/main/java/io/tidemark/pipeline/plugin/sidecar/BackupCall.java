@@ -1,36 +1,33 @@
 package io.tidemark.pipeline.plugin.sidecar;
 
+import static io.tidemark.pipeline.base.control.Await.awaitDone;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
+import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.plugin.cluster.ClusterObject;
 import io.tidemark.pipeline.plugin.cluster.JsonPath;
 import io.tidemark.pipeline.plugin.cluster.Parameters;
 import io.tidemark.pipeline.plugin.protocol.Fields;
-import io.tidemark.pipeline.plugin.protocol.Service;
 import io.tidemark.pipeline.repository.catalog.layout.BackupLabel;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Takes the backup that a {@code Backup} object asks for. It runs in a process of its own, as the service's backups do, so that archiving keeps
  * its memory.
  */
-public record BackupCall(Launcher launcher, Consumer<String> log) {
-    public Service service() {
-        return Service.backup(this::backup);
-    }
-
-    private Fields backup(Fields request) {
+record BackupCall(Instance instance, Admission admission, KubernetesApi api) {
+    Fields answer(Fields request) {
         ClusterObject cluster = ClusterObject.parse(request.text(1));
         cluster.requireDestination();
         Parameters parameters =
@@ -40,11 +37,19 @@ public record BackupCall(Launcher launcher, Consumer<String> log) {
                 "backup", "--json", "--note=" + name.substring(0, Math.min(name.length(), 200))));
         parameters.oneOf("kind", "incremental", "full").filter("full"::equals).ifPresent(full -> words.add("--full"));
         parameters.oneOf("checkpoint", "spread", "fast").ifPresent(how -> words.add("--checkpoint=" + how));
-        Launcher.Ended ended = launcher.run(words, log);
+        awaitDone(instance.with(service -> admission.require(service.site(), cluster)));
+        Launcher.Ended ended = instance.launcher().run(words, instance.log());
         if (ended.code() != 0) {
             throw new PostgresFailed("the backup has ended with exit code " + ended.code() + ": " + ended.said());
         }
         JsonPath taken = JsonPath.parse(ended.output());
+        if (api.isThere()) {
+            awaitDone(instance.with(
+                            service -> new BackupObjects(api, instance.log()).deleteExpired(service.site(), cluster))
+                    .doOnError(
+                            why -> instance.log().accept("the objects of expired backups stay: " + SystemWords.of(why)))
+                    .onErrorComplete(Exception.class));
+        }
         try {
             cluster.requireNoMistake();
         } catch (TidemarkException mistake) {
@@ -58,7 +63,7 @@ public record BackupCall(Launcher launcher, Consumer<String> log) {
     }
 
     private Fields result(JsonPath taken) {
-        WalSegmentSize size = Origin.find(null, launcher.dataDirectory()).segmentSize();
+        WalSegmentSize size = Origin.find(null, instance.data()).segmentSize();
         TimelineId timeline = TimelineId.of(Long.parseLong(taken.text("timeline"), 16));
         BackupLabel label = new BackupLabel(taken.text("backup"));
         Fields result = Fields.NONE

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
@@ -19,21 +20,28 @@ import reactor.core.publisher.Mono;
  *
  * @param program {@code bin/tidemark}
  */
-public record Launcher(Path program, List<String> options, Path dataDirectory) {
+public record Launcher(Path program, List<String> options, Map<String, String> environment, Path dataDirectory) {
     /** The status of a Kubernetes object has little room, and a failure stands at the end. */
     private static final int MOST_KEPT = 2000;
 
     /** @param said the end of what the command has written to standard error */
     record Ended(int code, String output, String said) {}
 
+    /** Returns a launcher whose configuration comes from these variables alone. */
+    Launcher with(Map<String, String> other) {
+        return new Launcher(program, List.of(), other, dataDirectory);
+    }
+
     /** Blocks. If the call is cancelled, the command is told to end. */
     Ended run(List<String> words, Consumer<String> log) {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(words);
         command.addAll(options);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
         try {
-            Process process = new ProcessBuilder(command)
-                    .directory(dataDirectory.toFile())
+            Process process = builder.directory(dataDirectory.toFile())
                     .redirectInput(Path.of("/dev/null").toFile())
                     .start();
             try {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.repository.catalog.recovery;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.base.failure.KeysFailed;
@@ -12,6 +13,7 @@ import io.tidemark.pipeline.repository.catalog.log.Commits;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.segments.PartialSegments;
+import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.spans.LogSpan;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
@@ -76,6 +78,28 @@ public final class ParallelTimelines {
                             .flatMap(begun -> useAfter(path, timeline, begun)
                                     .map(sign -> new Parallel(timeline, newer, begun, sign)))
                             .ifPresent(found::add));
+        }
+        return found;
+    }
+
+    /** Returns the commits that failovers on a path have left out. A recovery with a target leaves some out on purpose, and does not count. */
+    public List<TimelinesInUse.LeftOut> leftOut(TimelinePath path) {
+        List<TimelinesInUse.LeftOut> found = new ArrayList<>();
+        for (TimelineId timeline : new TreeSet<>(timelines.forksFrom(path))) {
+            Optional<Lsn> branch = path.leg(timeline).map(TimelinePath.Leg::end);
+            long commits = branch.isEmpty()
+                            || !await(StoredHistory.beganWithoutTarget(
+                                    system.objects(),
+                                    system.system(),
+                                    path.after(timeline).orElseThrow()))
+                    ? 0
+                    : Commits.count(
+                            system.log(timelines.size()),
+                            timelines.beside(path, timeline).stream().toList(),
+                            branch.get());
+            if (commits > 0) {
+                found.add(new TimelinesInUse.LeftOut(timeline, branch.orElseThrow(), commits));
+            }
         }
         return found;
     }

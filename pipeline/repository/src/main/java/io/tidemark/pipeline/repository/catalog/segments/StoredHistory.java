@@ -82,6 +82,21 @@ public record StoredHistory(
                 .onErrorComplete(Unreadable::isDamagedOrMissing);
     }
 
+    /** Emits whether a timeline began with the promotion of a server that had no recovery target. Source: PostgreSQL 15 to 19, {@code getRecoveryStopReason}. */
+    public static Mono<Boolean> beganWithoutTarget(
+            SealedObjects objects, SystemIdentifier system, TimelineId timeline) {
+        return SecondObject.readWithFallback(
+                        objects,
+                        ObjectNames.history(system, timeline),
+                        name -> objects.smallFile(name, TimelineHistory.MAX_BYTES, facts -> {}))
+                .map(text -> StandardCharsets.ISO_8859_1
+                        .decode(text)
+                        .toString()
+                        .strip()
+                        .endsWith("\tno recovery target specified"))
+                .onErrorReturn(Unreadable::isDamagedOrMissing, false);
+    }
+
     /** Reads the history in exactly this object, which may be a second object or conflicting WAL. */
     public static Mono<StoredHistory> in(SealedObjects objects, ObjectName name, TimelineId timeline) {
         return Mono.defer(() -> {

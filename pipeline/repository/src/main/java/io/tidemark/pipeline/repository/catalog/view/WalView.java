@@ -240,7 +240,12 @@ public final class WalView {
                             "timeline " + timeline.number() + " was used after it had been abandoned: " + sign));
         }
         return new TimelinesInUse(
-                newest.timeline(), lines, parallel, system.marks().abandoned(), stillWritten);
+                newest.timeline(),
+                lines,
+                parallel,
+                system.marks().abandoned(),
+                stillWritten,
+                parallel.isEmpty() ? search.leftOut(newest) : List.of());
     }
 
     /** Returns each timeline with its history and the time of its last WAL. What cannot be read counts as unknown. */
