@@ -150,7 +150,7 @@ final class FirstClientTest {
                 .contains("stays closed", "words_pkey", "delete the duplicates", "--open-at-once");
         Cluster.kill(copy);
         assertThat(cluster.fails(7, "restore", restore())).contains("stays closed");
-        assertThatThrownBy(copy::connect).hasMessageContaining("stays closed until tidemark restore has finished");
+        assertThatThrownBy(copy::connect).hasMessageContaining("stays closed until its restore has finished");
 
         psql(
                 "-c",

@@ -202,6 +202,11 @@ public final class TurningPointSearch {
                 .rows()
                 .map(kind -> new CandidateSearch(repository, log, path, rows).find(statement, kind))
                 .orElseGet(() -> removals.find(statement));
+        // The list must not offer the positions of another branch.
+        candidates.listed().stream()
+                .map(candidates.position())
+                .max(Lsn::compareTo)
+                .ifPresent(this::requireOneBranchFrom);
         RemovedObjects chosen = candidates.isCertain() ? candidates.listed().get(0) : choice.of(candidates);
         return withLaterCommits(
                 chosen,
