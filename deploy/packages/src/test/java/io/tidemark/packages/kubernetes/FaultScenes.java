@@ -88,12 +88,12 @@ record FaultScenes(Operator operator) {
         String rows = write("prod", 100);
         operator.awaitSql("prod-1", ROWS, rows);
         operator.signal("prod-2", "STOP", "^postgres.*walsender");
+        String repair = operator.takeStoreFrom("prod-1");
         write("prod", 7);
         operator.archiveAll("prod");
-        operator.takeStoreAway();
-        operator.kill("prod-2");
         // The operator would start the old primary again, which then needs no failover.
-        operator.type("kubectl cordon testhost; kubectl delete pod prod-2 --force --grace-period 0 --ignore-not-found");
+        operator.type("kubectl cordon testhost");
+        operator.kill("prod-2");
 
         assertThat(operator.awaitCondition("prod", "TidemarkPromotion", "promotion: availability"))
                 .contains("prod-1", "cannot be read");
@@ -102,8 +102,7 @@ record FaultScenes(Operator operator) {
         operator.awaitField("cluster prod", ".status.currentPrimary", "prod-1");
         assertThat(operator.sql("prod-1", ROWS)).isEqualTo(rows);
 
-        operator.bringStoreBack();
-        operator.type("kubectl uncordon testhost");
+        operator.type(repair + "; kubectl uncordon testhost");
         operator.awaitHealthy("prod", 2);
         operator.archiveAll("prod");
         assertThat(operator.backup("prod", "later", "primary", "checkpoint: fast"))

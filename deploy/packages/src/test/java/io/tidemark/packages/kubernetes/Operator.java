@@ -68,6 +68,13 @@ record Operator(Node node, ManualPage page) implements AutoCloseable {
         type("iptables -I " + OUTAGE);
     }
 
+    /** Does the same for one pod. Returns the command that ends it. */
+    String takeStoreFrom(String pod) throws IOException {
+        String rule = OUTAGE + " -s " + type("kubectl get pod " + pod + " -o jsonpath={.status.podIP}");
+        type("iptables -I " + rule);
+        return "iptables -D " + rule;
+    }
+
     void bringStoreBack() throws IOException {
         type("iptables -D " + OUTAGE);
     }

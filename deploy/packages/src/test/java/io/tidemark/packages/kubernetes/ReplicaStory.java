@@ -93,17 +93,13 @@ record ReplicaStory(Operator operator, Node.Server server) {
     /** The replica has not fetched the last segment when it is promoted, and must wait for it. */
     private void loseTheFirstRegion() throws IOException {
         operator.awaitHealthy("dr", 2);
-        String cut = Operator.OUTAGE.replace(
-                "INPUT",
-                "INPUT -s "
-                        + operator.type("kubectl get pod " + operator.primary("dr") + " -o jsonpath={.status.podIP}"));
-        operator.type("iptables -I " + cut);
+        String repair = operator.takeStoreFrom(operator.primary("dr"));
         String rows = write("prod");
         operator.archiveAll("prod");
         operator.type(
                 "kubectl delete cluster prod; kubectl patch cluster dr --type merge -p '{\"spec\": {\"replica\": {\"primary\": \"dr\"}}}'");
         operator.awaitCondition("dr", "TidemarkPromotion", "waits");
-        operator.type("iptables -D " + cut);
+        operator.type(repair);
         requirePromoted("dr", rows);
         write("dr");
         operator.archiveAll("dr");

@@ -7,6 +7,8 @@ import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.ProductVersion;
 import io.tidemark.pipeline.base.config.RepositoryPlace;
 import io.tidemark.pipeline.base.config.RepositorySettings;
+import io.tidemark.pipeline.base.failure.IntegrityFailed;
+import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.base.hint.ShownCommand;
@@ -135,6 +137,8 @@ public record InitOperation(Site site, ClusterSettings cluster) {
                     && hasKeyset(settings)) {
                 try (Repository repository = await(site.open(cluster, settings))) {
                     Owners.of(repository).requireOpenTo(namespace, local.system());
+                } catch (KeysFailed | IntegrityFailed unopened) {
+                    // What follows mends the keyset, or fails for the same reason.
                 }
             }
         }

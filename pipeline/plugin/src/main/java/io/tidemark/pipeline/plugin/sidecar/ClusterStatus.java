@@ -79,7 +79,9 @@ final class ClusterStatus {
         if (role.isTargetPrimary()) {
             set(status, PROMOTION, rule.waiting().map(why -> promotion(role, why)));
         }
-        if (role.isCurrentPrimary() && cluster.archives()) {
+        if (!cluster.archives()) {
+            set(status, PROTECTED, Optional.empty());
+        } else if (role.isCurrentPrimary()) {
             noteBackups(cluster);
             set(status, PROTECTED, Optional.of(protection(cluster)));
             Protection.of(instance).flatMap(Protection::best).ifPresent(window -> {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.plugin.sidecar;
 import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.sequential;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalOperations;
@@ -14,7 +15,6 @@ import io.tidemark.pipeline.runtime.Occasion;
 import io.tidemark.pipeline.runtime.Site;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -29,8 +30,9 @@ import reactor.core.publisher.Mono;
  * availability first. See docs/decisions/0009-promotions.md. The methods block.
  */
 final class PromotionRule {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
     private static final Duration FOR_THE_STORE = Duration.ofSeconds(3);
+    private static final int MOST_STORES = 16;
     private static final Duration BRIEFLY = Duration.ofSeconds(1);
 
     /** A promotion asks for several files in a row. */
@@ -80,38 +82,52 @@ final class PromotionRule {
         return ended;
     }
 
-    /** A standby that has every commit gives the store a few seconds once. Any other one waits until {@code archive-get} has found it unreadable. */
+    /** A store that is only slow is waited for. {@code archive-get} takes longer to find that one cannot be read, so a slow call gets a probe beside it. */
     private Launcher.Ended untilExcused(PodRole first) {
         PodRole role = first;
-        Clock clock = instance.site().clock();
-        Instant began = clock.instant();
         while (true) {
             awaitDone(Mono.delay(LOOK_AGAIN, instance.site().files()));
             Optional<PromotionFiles.Wait> wait = files.waiting();
-            Duration patience = began.isBefore(lastExcuse.plus(OUTAGE_COUNTS)) ? BRIEFLY : FOR_THE_STORE;
-            boolean isSlow = clock.instant().isAfter(began.plus(patience));
-            if (wait.isEmpty() && !isSlow
-                    || wait.filter(one -> one.reach().isValid()).isPresent()) {
-                continue;
-            }
             if (wait.isPresent() || Files.exists(instance.data().resolve("promote"))) {
                 role = api.clusterThatStays().map(instance::roleIn).orElse(role);
             }
-            Optional<String> excuse = role.isToBePromoted() ? excuse(role, wait) : Optional.empty();
+            boolean isUnreadable = role.isToBePromoted()
+                    && (wait.isPresent()
+                            ? !wait.get().reach().isValid()
+                            : !role.followsTheSource() && isEveryStoreAway());
+            Optional<String> excuse = isUnreadable ? excuse(role) : Optional.empty();
             if (excuse.isPresent()) {
-                lastExcuse = clock.instant();
+                lastExcuse = instance.site().clock().instant();
                 instance.log().accept("the promotion does not wait for the archive, because " + excuse.get());
                 return EXCUSED;
             }
-            awaitDone(Mono.delay(BRIEFLY, instance.site().files()));
         }
     }
 
-    private Optional<String> excuse(PodRole role, Optional<PromotionFiles.Wait> wait) {
+    private boolean isEveryStoreAway() {
+        Duration limit =
+                instance.site().clock().instant().isBefore(lastExcuse.plus(OUTAGE_COUNTS)) ? BRIEFLY : FOR_THE_STORE;
+        AtomicBoolean answers = new AtomicBoolean();
+        awaitDone(instance.daemon()
+                .with(service -> Flux.fromIterable(service.configuration().repositories(List.of()))
+                        .transform(sideBySide(
+                                one -> Mono.defer(() -> service.site().hasMarker(Instance.cluster(service.site()), one))
+                                        .subscribeOn(instance.site().files())
+                                        .onErrorComplete(Exception.class),
+                                MOST_STORES))
+                        .next()
+                        .doOnNext(any -> answers.set(true))
+                        .then())
+                .timeout(limit, instance.site().files())
+                .onErrorComplete(Exception.class));
+        return !answers.get();
+    }
+
+    private Optional<String> excuse(PodRole role) {
         if (role.wasSynchronous()) {
             return Optional.of("this standby was synchronous");
         }
-        if (wait.isPresent() && role.putsAvailabilityFirst()) {
+        if (role.putsAvailabilityFirst()) {
             return Optional.of("the Cluster puts availability first. Commits that only the archive has are left out");
         }
         return hasShutdownCheckpoint()
