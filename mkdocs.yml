@@ -11,13 +11,6 @@ validation:
 hooks:
   - .ci/manual_hooks.py
 
-# The other pages directly below docs only point from a path in an old message to the new one. The site has redirects instead.
-exclude_docs: |
-  /*.md
-  !/index.md
-  !/ARCHITECTURE.md
-  !/FORMAT.md
-
 theme:
   name: material
   # The theme would load its fonts from another host.

@@ -2,8 +2,6 @@
 
 A link may lead out of docs, for example to the benchmark. The site then gets that file too, below source/, and so on for the links of
 that file. So the site needs no address of the repository, and MkDocs checks these links and their anchors like all others.
-
-Pages that have moved get a redirect at their old address.
 """
 
 import os
@@ -21,35 +19,6 @@ DOCS = ROOT / "docs"
 # Code comes first, so that text in it is not taken for a link. Group 2 is the path of a relative link.
 CODE_OR_LINK = re.compile(r"(?ms)^ *```.*?^ *```$|(`+).+?\1|(?<=\]\()([^)#:\s]+)(?=[#)])")
 TABLE_ROW = re.compile(r"(?m)^\|.*\|$")
-
-# These pages were once directly below docs.
-MOVED = (
-    "operate/daemon",
-    "operate/kms",
-    "operate/monitoring",
-    "operate/notifications",
-    "operate/pg_tde",
-    "operate/repositories",
-    "platforms/kubernetes",
-    "platforms/patroni",
-    "recover/branches",
-    "recover/copies",
-    "recover/disaster-recovery",
-    "recover/timeline",
-    "reference/configuration",
-)
-
-# The script keeps the anchor of the old address. A browser without scripts follows the refresh.
-REDIRECT = """<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<title>This page has moved</title>
-<link rel="canonical" href="{target}">
-<script>location.replace("{target}" + location.hash)</script>
-<noscript><meta http-equiv="refresh" content="0; url={target}"></noscript>
-<p>This page has moved to <a href="{target}">{target}</a>.</p>
-</html>
-"""
 
 
 def place_in_site(file: Path) -> str:
@@ -92,15 +61,6 @@ def on_page_markdown(markdown: str, page: Any, config: Any, **_: Any) -> str:
         return os.path.relpath(place_in_site(target), directory) if target else match[0]
 
     return TABLE_ROW.sub(without_escapes_in_code, CODE_OR_LINK.sub(replacement, markdown))
-
-
-def on_post_build(config: Any) -> None:
-    site = Path(config.site_dir)
-    for page in MOVED:
-        target = f"{page}.html"
-        if not (site / target).is_file():
-            raise FileNotFoundError(f"a redirect leads to {target}, which the site does not have")
-        (site / Path(target).name).write_text(REDIRECT.format(target=target), encoding="utf-8")
 
 
 def anchors_of_github() -> Callable[[str, str], str]:

@@ -27,11 +27,6 @@ public record ObjectName(String value) implements Comparable<ObjectName> {
         return new ObjectName(value);
     }
 
-    /** Returns this name, a slash, and {@code rest}, which may have several parts. */
-    public ObjectName child(String rest) {
-        return new ObjectName(value + '/' + rest);
-    }
-
     /** Compares the names byte by byte. */
     @Override
     public int compareTo(ObjectName other) {

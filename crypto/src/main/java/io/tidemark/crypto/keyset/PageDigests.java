@@ -27,11 +27,6 @@ public final class PageDigests {
         this.gmac = new PageGmac(gmacKeys);
     }
 
-    /** Does the same as {@link #entry(Kind, ByteBuffer)} with {@link Kind#HMAC}. */
-    public long entry(ByteBuffer page) {
-        return entry(Kind.HMAC, page);
-    }
-
     /**
      * Returns the entry for a page, which lies between position and limit, lent. The position moves to the limit. The entry's first byte is
      * the highest of the result.

@@ -60,7 +60,7 @@ class KeysetVectorsTest {
             assertThat(String.format("%016x", digests.entry(kind, same))).isEqualTo(expected);
             assertThat(same.hasRemaining()).isFalse();
         }
-        assertThat(digests.entry(ByteBuffer.wrap(page)))
+        assertThat(digests.entry(PageDigests.Kind.HMAC, ByteBuffer.wrap(page)))
                 .isEqualTo(digests.entry(PageDigests.Kind.HMAC, ByteBuffer.wrap(page)));
     }
 

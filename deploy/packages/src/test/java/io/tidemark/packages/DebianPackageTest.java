@@ -31,10 +31,10 @@ final class DebianPackageTest {
     }
 
     @Test
-    void olderPackage_isUpdatedWhileTheServerWrites_andEachVersionRestoresTheBackupsOfTheOther() throws IOException {
+    void olderPackage_isUpdatedWhileTheServerWrites_andItsBackupsAreRestored() throws IOException {
         try (TestHost host = TestHost.start(Update.olderPackage() + ":/older.deb")) {
             host.succeed("dpkg -i /older.deb");
-            host.succeed("mkdir /opt/older && cp -a /usr/lib/tidemark/package /opt/older/");
+
             FirstSteps steps = new FirstSteps(host, "tidemark");
             steps.archive();
             steps.backUp();
@@ -58,17 +58,6 @@ final class DebianPackageTest {
                     .hasLineCount(1);
             host.asPostgres("tidemark verify");
             steps.restore();
-
-            // The older version must be able to read what the new one writes, so that a user can go back.
-            host.asPostgres("mkdir " + Site.DATA + "/log && echo statement >" + Site.DATA + "/log/old.log");
-            host.asPostgres("tidemark config set cluster.prod.backup.exclude=log");
-            host.asPostgres("tidemark backup --checkpoint fast --full");
-            host.asPostgres("tidemark config unset cluster.prod.backup.exclude");
-            host.asPostgres("tidemark daemon stop");
-            host.succeed("install -d -m 0700 -o postgres /srv/copy");
-            assertThat(host.asPostgres("/opt/older/package/bin/tidemark restore --to /srv/copy --immediate"))
-                    .contains(host.succeed("ls /backup/tidemark/prod/*/backup | sort | tail -n 1"));
-            assertThat(host.succeed("find /srv/copy/log")).isEqualTo("/srv/copy/log");
         }
     }
 

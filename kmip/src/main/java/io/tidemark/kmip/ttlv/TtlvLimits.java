@@ -32,12 +32,4 @@ public record TtlvLimits(int frameBytes, int depth, int items, int textBytes, in
     public TtlvLimits withFrameBytes(int bytes) {
         return new TtlvLimits(bytes, depth, items, textBytes, bigIntegerBytes);
     }
-
-    public TtlvLimits withDepth(int structures) {
-        return new TtlvLimits(frameBytes, structures, items, textBytes, bigIntegerBytes);
-    }
-
-    public TtlvLimits withItems(int count) {
-        return new TtlvLimits(frameBytes, depth, count, textBytes, bigIntegerBytes);
-    }
 }

@@ -184,13 +184,12 @@ final class FindingsTest {
                         ObjectNames.history(system, TimelineId.of(2)),
                         Facts.HISTORY,
                         "1\t0/B00000\ttrial\n".getBytes(StandardCharsets.UTF_8));
-            case COMMITS_LEFT_OUT -> {
-                cluster.later(Duration.ofDays(1));
+            case COMMITS_LEFT_OUT ->
                 put(
                         ObjectNames.history(system, TimelineId.of(2)),
                         Facts.HISTORY,
-                        "1\t0/B00000\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8));
-            }
+                        "1\t0/B00000\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8),
+                        Instant.parse("2026-12-25T23:34:00Z"));
             case ARCHIVER_OFF, SLOT_FILLS_WAL, RECEIVER_STOPPED, CERTIFICATE_EXPIRES, JOB_FAILED, REPOSITORY_FULL -> {
                 // The service is told of these.
             }
@@ -331,13 +330,17 @@ final class FindingsTest {
     }
 
     private void put(ObjectName name, String kind, byte[] content) {
+        put(name, kind, content, Instant.parse("2026-01-01T00:00:00Z"));
+    }
+
+    private void put(ObjectName name, String kind, byte[] content, Instant written) {
         cluster.with(context -> {
             try (Repository opened = context.site()
                     .open(
                             context.cluster(),
                             context.configuration().repositories().get("local"))
                     .block()) {
-                return SmallDocuments.put(opened.objects(), name, kind, content, Instant.parse("2026-01-01T00:00:00Z"))
+                return SmallDocuments.put(opened.objects(), name, kind, content, written)
                         .block();
             }
         });

@@ -27,31 +27,6 @@ final class ManualLinksTest {
     private static final Pattern PAGE = Pattern.compile("(?<![\\w/])docs/[\\w/-]+\\.md");
     private static final Pattern HEADLINE = Pattern.compile("\\*\\*[0-9.]+( m?s)?\\*\\*");
 
-    /**
-     * Pages that earlier versions name directly below {@code docs}: in messages, on printed recovery sheets, and in the alert
-     * rules. Each of these paths keeps a pointer to the page.
-     */
-    private static final List<String> MOVED = List.of(
-            "operate/kms.md",
-            "operate/monitoring.md",
-            "operate/notifications.md",
-            "operate/pg_tde.md",
-            "operate/repositories.md",
-            "platforms/patroni.md",
-            "recover/branches.md",
-            "recover/copies.md",
-            "recover/disaster-recovery.md",
-            "recover/timeline.md",
-            "reference/configuration.md");
-
-    private static Path oldPath(String page) {
-        return ROOT.resolve("docs").resolve(Path.of(page).getFileName());
-    }
-
-    private static boolean isPointer(Path file) {
-        return MOVED.stream().map(ManualLinksTest::oldPath).anyMatch(file::equals);
-    }
-
     private static List<Path> files(String directory, String... endings) throws IOException {
         try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
             return files.filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
@@ -86,9 +61,7 @@ final class ManualLinksTest {
     private static boolean leadsSomewhere(Path page, String link) {
         String[] parts = link.split("#", 2);
         Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
-        return Files.exists(target)
-                && !isPointer(target)
-                && (parts.length == 1 || anchors(target).contains(parts[1]));
+        return Files.exists(target) && (parts.length == 1 || anchors(target).contains(parts[1]));
     }
 
     @Test
@@ -125,17 +98,7 @@ final class ManualLinksTest {
 
         assertThat(named)
                 .isNotEmpty()
-                .allSatisfy(page -> assertThat(ROOT.resolve(page)).exists())
-                .noneMatch(page -> isPointer(ROOT.resolve(page)), "is an old path");
-    }
-
-    @Test
-    void pathsThatEarlierVersionsName_stillLeadToTheirPages() {
-        assertThat(MOVED).allSatisfy(page -> {
-            assertThat(oldPath(page)).hasContent("This page has moved to [%1$s](%1$s).".formatted(page));
-            assertThat(ROOT.resolve("docs").resolve(page)).exists();
-        });
-        assertThat(ROOT.resolve("docs/FORMAT.md")).exists();
+                .allSatisfy(page -> assertThat(ROOT.resolve(page)).exists());
     }
 
     /** The README shows a few figures of the benchmark, and no others. */

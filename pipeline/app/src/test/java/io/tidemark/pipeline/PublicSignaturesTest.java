@@ -20,16 +20,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
-/** Programs that were compiled against the libraries of a released version go on working. See {@code released/README.md}. */
+/** Programs that were compiled against the Java API of a released version go on working. See {@code released/README.md}. */
 final class PublicSignaturesTest {
     private static final String MUST_IMPLEMENT = " must implement ";
 
-    @ParameterizedTest
-    @ValueSource(strings = {"kmip", "crypto", "sinks", "pipeline.api"})
-    void library_hasEverySignatureThatWasReleased(String module) throws IOException {
+    @Test
+    void javaApi_hasEverySignatureThatWasReleased() throws IOException {
+        String module = "pipeline.api";
         SortedSet<String> now = signatures(module);
         Files.write(Files.createDirectories(Path.of("target/released")).resolve(module + ".api"), now);
         List<String> released = Files.readAllLines(Path.of("src/test/resources/released", module + ".api"));

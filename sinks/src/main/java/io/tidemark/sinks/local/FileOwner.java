@@ -82,14 +82,6 @@ public record FileOwner(UserPrincipal user, GroupPrincipal group) {
         made.setOwner(user);
     }
 
-    /** Gives a directory to this owner if it belongs to root, because an earlier version of Tidemark may have left it so. */
-    void takeFromRoot(Path directory) throws IOException {
-        if (Files.getAttribute(directory, "unix:uid", LinkOption.NOFOLLOW_LINKS) instanceof Integer uid
-                && uid == ROOT) {
-            take(directory);
-        }
-    }
-
     /**
      * Creates a directory with this owner. It gets its name only after it has its owner: if this process were killed in
      * between, nobody else could use a directory of root.

@@ -147,9 +147,6 @@ final class Root {
             }
         }
         checkDirectory(directory, attributes);
-        if (owner != null) {
-            owner.takeFromRoot(directory);
-        }
     }
 
     /**

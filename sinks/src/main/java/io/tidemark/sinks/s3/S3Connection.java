@@ -1,7 +1,6 @@
 package io.tidemark.sinks.s3;
 
 import io.tidemark.sinks.ObjectName;
-import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
 import io.tidemark.sinks.upload.Upload;
@@ -172,11 +171,6 @@ public final class S3Connection implements AutoCloseable {
                 new SortedListing(requests.listing(), requests.root(), order),
                 settings,
                 tools);
-    }
-
-    /** As {@link #store}, for callers that need only {@link ObjectStore}. */
-    public ObjectStore objects(String root) {
-        return store(root);
     }
 
     /** Returns the event loops of this connection, the same object at each call. The caller must not end them. */

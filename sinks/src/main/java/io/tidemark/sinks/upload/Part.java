@@ -40,10 +40,6 @@ public final class Part {
         }
     }
 
-    boolean isFull() {
-        return size == capacity;
-    }
-
     public int size() {
         return size;
     }

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli;
 
-import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.control.Await;
@@ -166,14 +166,17 @@ final class ReportCommand implements Verb {
         return said.toString(StandardCharsets.UTF_8).lines().toList();
     }
 
-    /** A daemon of an earlier version has none. */
     private static List<String> recentWarnings(List<String> status) {
         if (!status.get(0).startsWith("{")) {
             return status;
         }
-        return JsonParser.parseString(status.get(0)).getAsJsonObject().get("recentWarnings") instanceof JsonArray all
-                ? all.asList().stream().map(one -> one.getAsString()).toList()
-                : List.of();
+        return JsonParser.parseString(status.get(0))
+                .getAsJsonObject()
+                .getAsJsonArray("recentWarnings")
+                .asList()
+                .stream()
+                .map(JsonElement::getAsString)
+                .toList();
     }
 
     private static List<String> recentLines(Path log) {

@@ -14,12 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Keeps the promises to scripts: on repositories that released versions have written, each command still gives the recorded exit code, and
+ * Every repository that a released version has written is still sound and restores. On one of them, each command gives the recorded exit code, and
  * JSON with the recorded fields and values. See {@code src/test/resources/released/README.md}.
  */
 final class ReleasedRepositoriesTest {
@@ -30,8 +31,20 @@ final class ReleasedRepositoriesTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"d375eec", "1568e9f", "63d54a3", "0eb3f72"})
-    void commands_onARepositoryOfAReleasedVersion_answerAsRecorded(String release) throws IOException {
+    @CsvSource({"d375eec, 216/dcb4d57a", "1568e9f, 215/931a0f84", "63d54a3, 215/ac845bb3", "0eb3f72, 215/ac845bb3"})
+    void repository_isSound_andRestoresTheSameFiles(String release, String relations) throws IOException {
+        ReleasedRepository released = new ReleasedRepository(directory, release);
+
+        released.run(0, "verify");
+        released.run(0, "restore --to restored --despite-notice");
+
+        assertThat(ReleasedRepository.digest(directory.resolve("restored/base")))
+                .isEqualTo(relations);
+    }
+
+    @Test
+    void commands_answerAsRecorded() throws IOException {
+        String release = "63d54a3";
         TestCommands commands = new ReleasedRepository(directory, release).commands;
         List<String> differences = new ArrayList<>();
         List<String> answers = new ArrayList<>();

@@ -155,7 +155,8 @@ final class LifecycleTest {
         return Stream.of(
                 arguments(OURS.replace("true", "false"), "lacks isWALArchiver"),
                 arguments(OURS.replace("'keys'", "'keys', 'retension': '7d'"), "unknown parameter 'retension'"),
-                arguments(OURS.replace("'secret'", "'secert'"), "lacks the parameter secret"),
+                arguments(OURS.replace("'secret'", "'secert'"), "unknown parameter 'secert'"),
+                arguments(OURS.replace("'secret': 'keys'", ""), "lacks the parameter secret"),
                 arguments(OURS.replace("'keys'", "'keys', 'cluster': 'a--b'"), "cannot be the name"),
                 arguments(OURS.replace("'keys'", "'keys', 'root': 'abc'"), "wrong parameter root"),
                 arguments(OURS.replace("'keys'", "'keys', 'retention': '30'"), "retention: 30"),

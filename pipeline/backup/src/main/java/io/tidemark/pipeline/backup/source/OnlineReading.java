@@ -126,10 +126,6 @@ final class OnlineReading implements AutoCloseable {
         });
     }
 
-    boolean hasEnded() {
-        return ended != null;
-    }
-
     BaseBackupMessage.Begun begun() {
         if (begun == null) {
             throw new IntegrityFailed("the server sent no start of the backup");

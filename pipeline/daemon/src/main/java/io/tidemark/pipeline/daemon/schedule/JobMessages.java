@@ -70,8 +70,7 @@ final class JobMessages {
         for (JsonElement slot : json.getAsJsonArray("due")) {
             due.add(new Slot(Instant.parse(part(slot, 0)), BackupKind.valueOf(part(slot, 1))));
         }
-        // An older service names no job.
-        String job = json.has("job") ? text(json, "job") : JobKind.BACKUP.command();
+        String job = text(json, "job");
         return new Request(
                 JobKind.of(job).orElseThrow(() -> new UsageError("this version has no scheduled job " + job)),
                 new EffectiveConfiguration.Text(text(json, "file"), text(json, "content")),

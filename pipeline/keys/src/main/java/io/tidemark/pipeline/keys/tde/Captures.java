@@ -92,10 +92,6 @@ public final class Captures {
         this.clock = clock;
     }
 
-    public Node node() {
-        return node;
-    }
-
     /**
      * Returns a name that depends only on the files: the time of the newest file and the first digits of their fingerprint. So
      * the same files get the same name in every repository and at every attempt.

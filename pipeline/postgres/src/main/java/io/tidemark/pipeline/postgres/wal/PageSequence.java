@@ -48,10 +48,6 @@ final class PageSequence {
         return blockBytes;
     }
 
-    int postgresMajor() {
-        return postgresMajor;
-    }
-
     /** Returns the system identifier, unsigned; 0 before the first page. */
     long systemIdentifier() {
         return systemIdentifier;

@@ -16,9 +16,4 @@ public record LinkedDirectory(FilePath link, Path origin, Path directory, FileMo
     public boolean isWal() {
         return link.equals(RestoredPaths.WAL);
     }
-
-    /** Returns the oid of the tablespace. */
-    long oid() {
-        return Long.parseLong(link.name());
-    }
 }

@@ -109,10 +109,6 @@ public final class ServerProcess {
         return data;
     }
 
-    public Path log() {
-        return log;
-    }
-
     boolean isRunning() {
         return starter != null && starter.isAlive() || postmaster().isPresent();
     }

@@ -126,15 +126,6 @@ public final class FilePath implements Comparable<FilePath> {
         return new String(raw, start, raw.length - start, StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns the number of parts. */
-    public int depth() {
-        int depth = 1;
-        for (byte b : raw) {
-            depth += b == '/' ? 1 : 0;
-        }
-        return depth;
-    }
-
     /** Returns a copy of the bytes. */
     public byte[] bytes() {
         return raw.clone();
