@@ -52,7 +52,8 @@ final class Admission {
         return site.equals(passed);
     }
 
-    void require(Site site, ClusterObject object) {
+    /** The first backup and the first segment may come at the same time, and only one of them can make a repository. */
+    synchronized void require(Site site, ClusterObject object) {
         object.requireDestination();
         if (hasPassed(site)) {
             return;
