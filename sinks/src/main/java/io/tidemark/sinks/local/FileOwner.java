@@ -82,6 +82,14 @@ public record FileOwner(UserPrincipal user, GroupPrincipal group) {
         made.setOwner(user);
     }
 
+    /** Gives a directory to this owner if it belongs to root, because the repository may have got its owner without chown -R. */
+    void takeFromRoot(Path directory) throws IOException {
+        if (Files.getAttribute(directory, "unix:uid", LinkOption.NOFOLLOW_LINKS) instanceof Integer uid
+                && uid == ROOT) {
+            take(directory);
+        }
+    }
+
     /**
      * Creates a directory with this owner. It gets its name only after it has its owner: if this process were killed in
      * between, nobody else could use a directory of root.

@@ -147,6 +147,9 @@ final class Root {
             }
         }
         checkDirectory(directory, attributes);
+        if (owner != null) {
+            owner.takeFromRoot(directory);
+        }
     }
 
     /**

@@ -321,6 +321,21 @@ final class LocalDirectoryStoreTest extends ObjectStoreContract {
         assertThat(notOwnedBy(ROOT)).isEmpty();
     }
 
+    /**
+     * Root has left directories that the server's user cannot enter.
+     */
+    @Test
+    void directoriesThatRootHasLeft_areGivenBackByItsNextPut() throws IOException {
+        assumeRoot();
+        ObjectStore store = emptyStore();
+        now(store.putIfAbsent(ObjectName.of("a/b/c"), ObjectBody.of(new byte[10])));
+        giveToTheServer(root());
+
+        now(store.putIfAbsent(ObjectName.of("a/b/d"), ObjectBody.of(new byte[10])));
+
+        assertThat(notOwnedBy(SERVER)).containsExactly(root().resolve("a/b/c"));
+    }
+
     @Test
     void init_byRoot_makesTheRepositoryTheServersOwn() throws IOException {
         assumeRoot();
