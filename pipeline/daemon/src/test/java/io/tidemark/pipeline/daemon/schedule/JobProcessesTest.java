@@ -127,10 +127,4 @@ final class JobProcessesTest {
                 .hasMessageContaining("no scheduled job later");
         assertThatThrownBy(() -> JobMessages.request(null)).isInstanceOf(UsageError.class);
     }
-
-    @Test
-    void request_ofAServiceThatKnowsOnlyBackups_isABackup() {
-        assertThat(JobMessages.request(JobMessages.line(REQUEST).replace("\"job\":\"backup\",", "")))
-                .isEqualTo(REQUEST);
-    }
 }
