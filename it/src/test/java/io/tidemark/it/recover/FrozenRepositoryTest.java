@@ -160,7 +160,7 @@ class FrozenRepositoryTest {
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(new String(outcome.bytes(), StandardCharsets.UTF_8) + outcome.err())
-                .contains("lacks pg_multixact/offsets/0000");
+                .contains("lacks global/1213", "the restored server may not start");
         for (Frozen.Item file : Frozen.files()) {
             // restore appends its settings to this file
             if (!file.name().equals("postgresql.auto.conf")) {

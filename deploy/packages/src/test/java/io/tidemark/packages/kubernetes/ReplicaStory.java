@@ -105,10 +105,7 @@ record ReplicaStory(Operator operator, Node.Server server) {
         operator.archiveAll("dr");
         assertThat(operator.backup("dr", "third", "primary", "checkpoint: fast"))
                 .startsWith("completed");
-        operator.awaitCondition("dr", "TidemarkProtected", "can be restored");
-        assertThat(
-                        operator.type(
-                                "kubectl get cluster dr -o jsonpath='{.status.conditions[?(@.type==\"TidemarkProtected\")].status}'"))
-                .isEqualTo("True");
+        operator.awaitField("cluster dr", ".status.conditions[?(@.type==\"TidemarkProtected\")].status", "True");
+        operator.type("kubectl exec service/dr-rw -c tidemark -- tidemark wal gaps");
     }
 }

@@ -31,6 +31,7 @@ import reactor.core.publisher.Mono;
 final class ClusterStatus {
     private static final String PROTECTED = "TidemarkProtected";
     private static final String PROMOTION = "TidemarkPromotion";
+    private static final String NOT_PROTECTED = "NotProtected";
     private static final Duration TICK = Duration.ofSeconds(3);
     private static final int TICKS_OF_A_QUIET_ROUND = 5;
 
@@ -38,7 +39,7 @@ final class ClusterStatus {
     private final KubernetesApi api;
     private final PromotionRule rule;
     private final Function<Throwable, String> words;
-    private String lastBackup = "";
+    private String lastCause = "";
 
     private record Condition(String status, String reason, String message) {}
 
@@ -82,8 +83,9 @@ final class ClusterStatus {
         if (!cluster.archives()) {
             set(status, PROTECTED, Optional.empty());
         } else if (role.isCurrentPrimary()) {
-            noteBackups(cluster);
-            set(status, PROTECTED, Optional.of(protection(cluster)));
+            Condition protection = protection(cluster);
+            set(status, PROTECTED, Optional.of(protection));
+            hurryDaemon(cluster, protection);
             Protection.of(instance).flatMap(Protection::best).ifPresent(window -> {
                 status.addProperty("firstRecoverabilityPoint", first(window));
                 status.addProperty("lastSuccessfulBackup", seconds(window.lastBackup()));
@@ -94,16 +96,21 @@ final class ClusterStatus {
         }
     }
 
-    /** A standby takes most backups, and the primary's daemon would see one only minutes later. */
-    private void noteBackups(ClusterObject cluster) {
+    /**
+     * The daemon reads a bucket only every few minutes. It should do so at once after a backup, which a standby may have taken, and each minute while
+     * it has an alarm: a demoted Cluster has a gap for some seconds.
+     */
+    private void hurryDaemon(ClusterObject cluster, Condition protection) {
+        Instant now = instance.site().clock().instant();
         String seen = cluster.json().list("status.conditions").stream()
-                .filter(one -> one.text("type").equals("LastBackupSucceeded"))
-                .map(one -> one.element().toString())
-                .collect(Collectors.joining());
-        if (!seen.equals(lastBackup)) {
-            lastBackup = seen;
+                        .filter(one -> one.text("type").equals("LastBackupSucceeded"))
+                        .map(one -> one.element().toString())
+                        .collect(Collectors.joining())
+                + (protection.reason().equals(NOT_PROTECTED) ? now.truncatedTo(ChronoUnit.MINUTES) : "");
+        if (!seen.equals(lastCause)) {
+            lastCause = seen;
             awaitDone(instance.with(service -> ChangeMark.of(service.site(), Instance.cluster(service.site()))
-                            .set(instance.site().clock().instant()))
+                            .set(now))
                     .onErrorComplete(UsageError.class));
         }
     }
@@ -141,7 +148,7 @@ final class ClusterStatus {
                 known.best().isEmpty() || known.findings().stream().anyMatch(one -> one.verdict() == Verdict.FAIL);
         return new Condition(
                 fails ? "False" : "True",
-                fails ? "NotProtected" : "Protected",
+                fails ? NOT_PROTECTED : "Protected",
                 window
                         + (findings.isEmpty()
                                 ? ""
