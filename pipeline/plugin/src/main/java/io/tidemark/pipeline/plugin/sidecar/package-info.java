@@ -1,4 +1,4 @@
-/** The calls that an instance makes: to archive and to fetch WAL, and to take a backup. Start with {@link WalCalls}. */
+/** What runs beside an instance: it archives and fetches WAL, takes backups, and keeps the Cluster's status. Start with {@link Sidecar}. */
 @NullMarked
 package io.tidemark.pipeline.plugin.sidecar;
 
