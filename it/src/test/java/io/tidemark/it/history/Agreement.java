@@ -122,9 +122,13 @@ final class Agreement {
                     .as("the commit at the end of the window, and that of the plan")
                     .isEqualTo(ledger.at(reached));
         }
+        // After a restore of production, the archive's last commit may be an older one than before.
         assertThat(window.until())
                 .as("the end of the window")
-                .isAfterOrEqualTo(ledger.lastArchived().get(0).time());
+                .isAfterOrEqualTo(ledger.lastArchived().stream()
+                        .map(CommitLedger.Commit::time)
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow());
     }
 
     /** A rule that covers the whole window keeps the backup with which it begins. */

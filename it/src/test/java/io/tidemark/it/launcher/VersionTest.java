@@ -58,7 +58,7 @@ final class VersionTest {
                 .formatted(
                         ROOT.resolve("deploy/recover.py"),
                         scratch.resolve("repository/frozen").relativize(manifest)));
-        assertThat(read.said()).contains("\"tool\":\"" + tidemark("--version") + "\"", "(commit ", "\"format\":1");
+        assertThat(read.said()).contains("\"tool\":\"" + tidemark("--version") + "\"", "(commit ", "\"format\":2");
         assertThat(read.code()).isZero();
     }
 

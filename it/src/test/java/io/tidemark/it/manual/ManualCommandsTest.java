@@ -38,8 +38,8 @@ final class ManualCommandsTest {
         tried.addAll(ManualPages.runElsewhere().keySet());
 
         List<String> untried = commands()
-                // CloudNativePgTest types each block of this page.
-                .filter(code -> !code.place().startsWith("docs/platforms/cloudnativepg.md"))
+                // CloudNativePgTest types each block of these two pages.
+                .filter(code -> !code.place().matches("docs/platforms/cloudnativepg(-replicas)?\\.md.*"))
                 .filter(code -> !ManualTest.isInTheStory(code.place()))
                 .filter(code -> !tried.contains(code.text()) && !isOnlyNamed(code, tried))
                 .map(code -> code.place() + ": " + code.text())

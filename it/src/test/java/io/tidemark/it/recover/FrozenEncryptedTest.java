@@ -58,7 +58,7 @@ final class FrozenEncryptedTest {
     @ParameterizedTest
     @ValueSource(strings = {"20261228T135002Z-b66112", "20261228T135007Z-5400bd"})
     void backup_comesBackAsTheServerHadEncryptedIt(String label) throws IOException {
-        tidemark("restore", "--to", directory + "/data", "--backup", label);
+        tidemark("restore", "--to", directory + "/data", "--as-copy", "--backup", label);
 
         assertThat(digests(label))
                 .hasSize(3)
@@ -68,7 +68,7 @@ final class FrozenEncryptedTest {
 
     @Test
     void archivedAndStreamedWal_isFetchedEncrypted_andIsTheServersOwn() throws IOException {
-        tidemark("restore", "--to", directory + "/data");
+        tidemark("restore", "--to", directory + "/data", "--as-copy");
 
         assertThat(digests("wal")).containsKey(STREAMED).allSatisfy((segment, digest) -> {
             String fetched = "data/pg_wal/" + segment;
