@@ -10,6 +10,7 @@ import io.tidemark.pipeline.tools.scratch.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -87,6 +88,9 @@ final class PgTdeRecoveryTest {
             LiveCluster.requireNoPlaintext(live.cluster.directory());
             live.requireRestored(live.server, 5600);
 
+            // The restore has kept today's archive_command, which fails.
+            live.sql("ALTER SYSTEM RESET archive_command");
+            live.sql("SELECT pg_reload_conf()");
             live.archive();
             live.requireRestored(live.cluster.restore("copy"), 5600);
             assertThat(live.cluster.irregularSegments()).isEmpty();
@@ -122,6 +126,7 @@ final class PgTdeRecoveryTest {
             live.createTable();
             live.archive();
             live.cluster.hideKeyRing();
+            String since = Instant.now().toString();
             live.insert(5000);
             live.sql("DROP TABLE t");
             live.archive();
@@ -135,6 +140,8 @@ final class PgTdeRecoveryTest {
                             live.cluster.newDirectory("copy").toString(),
                             "--before",
                             "drop table t",
+                            "--since",
+                            since,
                             "--dry-run",
                             "--principal-key",
                             LiveCluster.OTHER_KEY);
@@ -143,7 +150,8 @@ final class PgTdeRecoveryTest {
             live.cluster.backup(live.server, "--set", "backup.archive-timeout=20s");
             live.cluster.showKeyRing();
 
-            live.requireRestored(live.cluster.restore("copy", "--before", "drop table t", "--yes"), 5000);
+            live.requireRestored(
+                    live.cluster.restore("copy", "--before", "drop table t", "--since", since, "--yes"), 5000);
         }
     }
 

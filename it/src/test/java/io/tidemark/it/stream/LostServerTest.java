@@ -64,7 +64,7 @@ final class LostServerTest {
     }
 
     @Test
-    void restoreInPlace_namesTheSettingsThatWereChangedAfterTheBackup() throws Exception {
+    void restoreInPlaceWithTheBackupsConfiguration_namesTheSettingsThatWereChangedAfterTheBackup() throws Exception {
         cluster.initRepositories();
         PostgresServer server = cluster.newServerWith(new Ledger(37_101));
         try (Connection session = server.connect()) {
@@ -74,7 +74,8 @@ final class LostServerTest {
         }
         server.stop();
 
-        assertThat(cluster.run("restore", "--in-place").said()).contains("undoes that: synchronous_standby_names. ");
+        assertThat(cluster.run("restore", "--in-place", "--config-of-backup").said())
+                .contains("undoes that: synchronous_standby_names. ");
     }
 
     private void lose(Map<String, String> settings, String... options) throws Exception {

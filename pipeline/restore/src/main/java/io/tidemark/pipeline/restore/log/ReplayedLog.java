@@ -12,6 +12,7 @@ import io.tidemark.pipeline.postgres.wal.WalReader;
 import io.tidemark.pipeline.postgres.wal.WalRecord;
 import io.tidemark.pipeline.postgres.wal.log.LogFacts;
 import io.tidemark.pipeline.postgres.wal.log.LogInspector;
+import io.tidemark.pipeline.repository.catalog.holdings.Inventory;
 import io.tidemark.pipeline.repository.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.repository.catalog.log.LogQuestion;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
@@ -45,6 +46,9 @@ import reactor.core.publisher.Mono;
  * encryption, and those that only the old cluster has. Nothing is read before subscription.
  */
 public final class ReplayedLog {
+    private static final int FEW_SEGMENTS = 32;
+
+    private final Inventory inventory;
     private final StoredSegments stored;
 
     private final WalSegmentSize size;
@@ -63,7 +67,8 @@ public final class ReplayedLog {
         this.size = size;
         this.path = path;
         this.asked = held.asked();
-        this.archived = held.inventory().through(source.objects()).log(asked.noting(stored), size);
+        this.inventory = held.inventory().through(source.objects());
+        this.archived = inventory.log(asked.noting(stored), size);
     }
 
     /** The part of this WAL that is in the repository. */
@@ -102,11 +107,12 @@ public final class ReplayedLog {
         List<LogSpan> way = spans(from, end, LogSpan.Order.OLDEST_FIRST).stream()
                 .filter(span -> !unarchived.has(span.first()))
                 .toList();
+        // A listing of each directory spares a request for each segment that the index does not know.
+        ArchivedLog log = end.distanceFrom(from) > (long) FEW_SEGMENTS * size.bytes()
+                ? inventory.log(asked.recalling(archived.listedSegments()), size)
+                : archived;
         return Breaks.first(
-                        archived.ofListed(
-                                one -> timelines.wal().unfinishedEnd(one).isEmpty()),
-                        timelines,
-                        way)
+                        log.ofListed(one -> timelines.wal().unfinishedEnd(one).isEmpty()), timelines, way)
                 .filter(segment -> !timelines.wal().breaks().contains(segment));
     }
 

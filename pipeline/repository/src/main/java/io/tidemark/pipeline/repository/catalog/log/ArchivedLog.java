@@ -154,7 +154,12 @@ public final class ArchivedLog {
 
     /** Returns the segments for a caller that needs the metadata of many in a row; see {@link ListedMetadata}. */
     public StoredSegments indexedSegments() {
-        return segments.with(new ListedMetadata(objects, system));
+        return segments.with(new ListedMetadata(objects, system, new LogIndex(objects, system)));
+    }
+
+    /** Does the same for a search, which has asked the index already. */
+    public StoredSegments listedSegments() {
+        return segments.with(new ListedMetadata(objects, system, null));
     }
 
     LogIndex index() {

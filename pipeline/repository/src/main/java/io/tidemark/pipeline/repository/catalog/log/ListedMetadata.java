@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -29,15 +30,16 @@ final class ListedMetadata implements StoredSegments.Shortcut {
 
     private final SealedObjects objects;
     private final SystemIdentifier system;
-    private final LogIndex index;
+    private final @Nullable LogIndex index;
     private final NavigableMap<String, Mono<Directory>> directories = new TreeMap<>();
 
     private record Directory(Map<ObjectName, StoredObject> listed, Map<WalSegmentName, IndexLine> lines) {}
 
-    ListedMetadata(SealedObjects objects, SystemIdentifier system) {
+    /** @param index null to take only the lengths of objects from the listing, so that no list is shortened */
+    ListedMetadata(SealedObjects objects, SystemIdentifier system, @Nullable LogIndex index) {
         this.objects = objects;
         this.system = system;
-        this.index = new LogIndex(objects, system);
+        this.index = index;
     }
 
     @Override
@@ -62,8 +64,9 @@ final class ListedMetadata implements StoredSegments.Shortcut {
                 segment.run(),
                 run -> Mono.zip(
                                 listing(objects, system, segment),
-                                index.of(segment.timeline())
-                                        .flatMap(contents -> index.lines(contents, run))
+                                Mono.justOrEmpty(index)
+                                        .flatMap(known -> known.of(segment.timeline())
+                                                .flatMap(contents -> known.lines(contents, run)))
                                         .defaultIfEmpty(Map.of()),
                                 Directory::new)
                         .cache());
