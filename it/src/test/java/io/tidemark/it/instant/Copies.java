@@ -41,10 +41,21 @@ abstract class Copies {
         for (Instance copy : running) {
             copy.server().stopAtOnce();
             if (Files.exists(copy.own(""))) {
-                copy.filling("--discard", "--yes");
+                discard(copy);
             }
         }
         running.clear();
+    }
+
+    /** The filler may finish while the command starts. */
+    private static void discard(Instance copy) {
+        try {
+            copy.filling("--discard", "--yes");
+        } catch (AssertionError refused) {
+            if (Files.exists(copy.own(""))) {
+                throw refused;
+            }
+        }
     }
 
     @AfterAll
