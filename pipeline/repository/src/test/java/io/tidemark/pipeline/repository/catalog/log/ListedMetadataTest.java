@@ -59,7 +59,7 @@ final class ListedMetadataTest {
 
     private Facts facts(int number) {
         return await(new StoredSegments(objects, Backups.SYSTEM)
-                        .with(new ListedMetadata(objects, Backups.SYSTEM))
+                        .with(new ListedMetadata(objects, Backups.SYSTEM, new LogIndex(objects, Backups.SYSTEM)))
                         .find(Wal.segment(1, number)))
                 .facts();
     }
