@@ -64,7 +64,7 @@ final class LostServerTest {
     }
 
     @Test
-    void restoreInPlaceWithTheBackupsConfiguration_namesTheSettingsThatWereChangedAfterTheBackup() throws Exception {
+    void restoreInPlace_keepsTheSettingsThatWereChangedAfterTheBackup() throws Exception {
         cluster.initRepositories();
         PostgresServer server = cluster.newServerWith(new Ledger(37_101));
         try (Connection session = server.connect()) {
@@ -74,8 +74,11 @@ final class LostServerTest {
         }
         server.stop();
 
-        assertThat(cluster.run("restore", "--in-place", "--config-of-backup").said())
-                .contains("undoes that: synchronous_standby_names. ");
+        cluster.run("restore", "--in-place");
+
+        assertThat(server.dataDirectory().resolve("postgresql.auto.conf"))
+                .content()
+                .contains("synchronous_standby_names = 'tidemark'", "work_mem = '9MB'");
     }
 
     private void lose(Map<String, String> settings, String... options) throws Exception {
