@@ -32,8 +32,9 @@ final class FirstSteps {
     void archive() throws IOException {
         host.succeed("install -d -m 0700 -o postgres /etc/tidemark /backup/tidemark");
         host.asPostgres("umask 077 && head -c 32 /dev/urandom > /etc/tidemark/box.key");
-        host.asPostgres(
-                tidemark + " keys recovery-key --out /dev/shm/recovery.key --public /etc/tidemark/recovery.key.pub");
+        // The package of the last release has no option --public.
+        host.asPostgres(tidemark
+                + " keys recovery-key --out /dev/shm/recovery.key && mv /dev/shm/recovery.key.pub /etc/tidemark");
         host.asPostgres("cat > /etc/tidemark/tidemark.yaml <<YAML\n" + CONFIGURATION + "YAML");
         host.asPostgres(tidemark + " init");
         host.succeed("pg_conftool 15 main set archive_mode on");

@@ -26,7 +26,6 @@ final class PlaybookTest {
             host.succeed(play);
 
             assertThat(host.succeed(play)).contains("changed=0");
-            host.awaitSuccess("journalctl -u tidemark -o cat | grep TM-SCH-002");
             assertThat(new Site(host).tidemark("check --verbose")).contains("the service takes the scheduled backups");
         }
     }

@@ -119,7 +119,7 @@ final class Agreement {
                     .isBeforeOrEqualTo(reached);
         } else {
             assertThat(ledger.at(window.until()))
-                    .as("the commit at the end of the window, and that of the plan")
+                    .as("the commit at the end of the window, and that of the plan %s", planned.said())
                     .isEqualTo(ledger.at(reached));
         }
         // After a restore of production, the archive's last commit may be an older one than before.

@@ -67,6 +67,30 @@ final class BranchPointTest {
     }
 
     @Test
+    void branchAfterTheStreamedPartOfASegment_costsNoStreamedCommit() throws Exception {
+        histories.run(6, DIRECTORIES, history -> {
+            Production production = history.production();
+            stopArchiving(history);
+            try (WalReceiver receiver = WalReceiver.start(production.cluster(), production.server())) {
+                WalReceiver.awaitStored(production.session());
+                Writes.transaction(history, 5);
+                WalReceiver.awaitStored(production.session());
+                history.note(receiver.kill());
+            }
+            CommitLedger.Commit streamed = history.ledger().head();
+            WalReceiver.dropSlot(production.session());
+            Writes.transaction(history, 5);
+            CommitLedger.Commit kept = history.ledger().head();
+            Writes.transaction(history, 5);
+            production.crash();
+            beginTimeline(history, kept, "--xid", history.ledger().head().xid());
+
+            Agreement.require(history);
+            copy(history, streamed);
+        });
+    }
+
+    @Test
     void branchInsideOfASegment_thatWasArchived() throws Exception {
         histories.run(5, BUCKET_AND_16_PROCESSORS, history -> {
             Production production = history.production();

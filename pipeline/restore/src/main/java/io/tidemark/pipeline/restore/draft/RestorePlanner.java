@@ -16,6 +16,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.repository.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.repository.catalog.recovery.TimelineStart;
+import io.tidemark.pipeline.repository.catalog.recovery.WalTimes;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.repository.catalog.stops.GapCause;
 import io.tidemark.pipeline.repository.catalog.timeline.TimelinePath;
@@ -352,7 +353,9 @@ public final class RestorePlanner {
         asFound.requireOpen(closed);
         var found = await(Mono.zip(sequential(last::known), sequential(search::find)));
         proof.requireRecordAtTarget(found.getT2());
-        Instant lastCommit = found.getT1().map(LastTransaction.End::time).orElse(null);
+        Instant lastCommit = lastCommitOfParent(cluster, timelines, choice.path(), wal)
+                .or(() -> found.getT1().map(LastTransaction.End::time))
+                .orElse(null);
         return new Draft(
                 source,
                 cluster.system(),
@@ -367,6 +370,14 @@ public final class RestorePlanner {
                 branch,
                 found.getT2(),
                 notes(closed, branch, unreadNext));
+    }
+
+    private static Optional<Instant> lastCommitOfParent(
+            StoredCluster cluster, Timelines timelines, TimelinePath path, WalReach wal) {
+        return wal.gaps().isEmpty() && timelines.parentsCopy(path).isPresent()
+                ? new WalTimes(cluster.system().inventory().log(cluster.segmentSize()))
+                        .lastCommitOfParent(timelines, path)
+                : Optional.empty();
     }
 
     private List<String> notes(List<WalSegmentName> closed, WalBranch branch, Optional<RuntimeException> unreadNext) {
