@@ -197,10 +197,22 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
             return newest(Writes.DROP)
                     .filter(drop -> archived || wal == Wal.ARCHIVE_AND_DIRECTORY)
                     .map(drop -> new Target(
-                            List.of("--before", drop.what(), "--yes"),
+                            before(drop),
                             List.of(drop.parent()),
                             timeline(),
                             promised(drop.parent()).and(promises -> archived && promises.covers(drop.time()))));
+        }
+
+        /** A table may have been dropped twice, and then the user must say which drop is meant. */
+        private List<String> before(CommitLedger.Commit drop) {
+            return drop.parent().lineage().anyMatch(earlier -> earlier.what().equals(drop.what()))
+                    ? List.of(
+                            "--before",
+                            drop.what(),
+                            "--since",
+                            drop.parent().time().toString(),
+                            "--yes")
+                    : List.of("--before", drop.what(), "--yes");
         }
 
         Optional<Target> justBeforeDropOfDatabase() {
