@@ -91,6 +91,22 @@ final class BranchPointTest {
     }
 
     @Test
+    void newTimelineWithoutACommit_leavesTheEndOfTheLastBackupInTheWindow() throws Exception {
+        histories.run(7, DIRECTORIES, history -> {
+            Writes.transaction(history, 5);
+            Backups.online(history);
+            history.production().crash();
+            new Restores(history)
+                    .replace(
+                            List.of("--in-place"),
+                            new Target(List.of(), List.of(history.ledger().head()), 1, any -> true));
+            Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
+
+            Agreement.require(history);
+        });
+    }
+
+    @Test
     void branchInsideOfASegment_thatWasArchived() throws Exception {
         histories.run(5, BUCKET_AND_16_PROCESSORS, history -> {
             Production production = history.production();

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -215,11 +216,20 @@ public record RecoveryMap(
         }
         Span span = new Span(found.from(), found.until());
         WalSegmentName last = found.newestWal();
+        Predicate<Lane> isNewest =
+                lane -> now.is(lane.system()) && last != null && lane.timeline().equals(last.timeline());
+        // Until a new timeline has a commit, the window may end with a backup of its parent.
+        Optional<TimelineId> parent = lanes.stream()
+                .filter(isNewest)
+                .flatMap(lane -> Stream.ofNullable(lane.fork()))
+                .filter(fork -> fork.promoted().isAfter(span.until()))
+                .map(Fork::parent)
+                .findFirst();
+        Predicate<Lane> isShortParent = lane -> now.is(lane.system())
+                && parent.equals(Optional.of(lane.timeline()))
+                && lane.spans().stream().allMatch(one -> one.until().isBefore(span.until()));
         List<Lane> all = lanes.stream()
-                .map(lane ->
-                        now.is(lane.system()) && last != null && lane.timeline().equals(last.timeline())
-                                ? lane.until(span.until())
-                                : lane)
+                .map(lane -> isNewest.or(isShortParent).test(lane) ? lane.until(span.until()) : lane)
                 .toList();
         return new RecoveryMap(at, all, doubts, abandoned, rehearsed, damage, now, span);
     }
