@@ -62,6 +62,7 @@ final class OriginSettings {
     }
 
     private final Map<String, Written> byBackup = new ConcurrentHashMap<>();
+    private Written today = new Written(Map.of(), Map.of());
 
     /** Notes the settings of the server that has just been backed up. */
     void backedUp(String label, Path data) {
@@ -81,6 +82,11 @@ final class OriginSettings {
                 .forEach(label -> backedUp(label, data));
     }
 
+    /** Notes the settings of a cluster that a restore is about to replace. They count in place of the backup's. */
+    void noteTodays(Path data) throws IOException {
+        today = Written.in(data);
+    }
+
     /** @param words the options of the restore that has written this directory */
     void requireKept(Path data, List<String> words, String output, Layout layout) throws IOException {
         // If a second repository takes over, the last plan counts.
@@ -90,7 +96,8 @@ final class OriginSettings {
                 .orElseThrow()
                 .group(1);
         assertThat(byBackup).as("the backups whose settings are known").containsKey(label);
-        Written origin = byBackup.get(label);
+        Written ofBackup = byBackup.get(label);
+        Written origin = output.contains("keeps today's configuration") ? today : ofBackup;
         Written found = Written.in(data);
         // A linked postgresql.conf is not in the backup. It stays on the host, or the output says that a copy lacks it.
         Written restored = layout.linkedConfiguration() ? new Written(origin.main(), found.automatic()) : found;
@@ -103,6 +110,8 @@ final class OriginSettings {
                 .filter(name ->
                         !Pattern.compile("\\b" + name + "\\b").matcher(output).find())
                 .filter(name -> !OF_TARGET.matcher(name).matches() && !(isCopy && GUARDS.contains(name)))
+                // The guards follow the role that was asked for.
+                .filter(name -> !(GUARDS.contains(name) && ofBackup.value(name).equals(restored.value(name))))
                 .filter(name -> !isAsked(name, words) && !endsWithRecovery(name, origin, restored))
                 .map(name -> name + ": " + origin.value(name) + " -> " + restored.value(name))
                 .toList();

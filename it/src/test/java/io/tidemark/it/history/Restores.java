@@ -279,6 +279,7 @@ final class Restores {
         if (options.contains("--delta")) {
             words.addAll(List.of("--set", UserFiles.EXCLUDED));
         }
+        history.settings().noteTodays(directories.get(0));
         UserFiles ofUser = UserFiles.in(production, directories.get(0));
         Map<Path, String> before = UserFiles.listing(directories);
         while (true) {
