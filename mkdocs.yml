@@ -1,18 +1,12 @@
-# The manual as a site with search. .ci/manual builds it.
+# The manual as a site with search. .ci/manual builds it with Zensical, from the copy of docs that .ci/manual_pages.py makes.
+# The paths begin in target.
 site_name: Tidemark
-site_dir: target/manual
+docs_dir: manual-pages
+site_dir: manual
 use_directory_urls: false
-strict: true
-validation:
-  omitted_files: warn
-  absolute_links: warn
-  unrecognized_links: warn
-  anchors: warn
-hooks:
-  - .ci/manual_hooks.py
 
 theme:
-  name: material
+  variant: classic
   # The theme would load its fonts from another host.
   font: false
   features:
@@ -25,8 +19,6 @@ theme:
 
 extra_css:
   - site.css
-extra_javascript:
-  - site.js
 
 plugins:
   # Punctuation ends a word too, so that a search finds the parts of a setting's name.
@@ -38,6 +30,7 @@ markdown_extensions:
   - pymdownx.superfences
   - toc:
       permalink: true
+      slugify: !!python/name:manual_pages.anchor_of_github
 
 nav:
   - Overview: index.md
@@ -141,3 +134,4 @@ nav:
           - decisions/0009-promotions.md
           - decisions/0010-remaining-costs.md
           - decisions/0011-instant-recovery.md
+          - 12. The site: decisions/0012-site.md
