@@ -66,6 +66,7 @@ nav:
       - recover/on-call.md
       - recover/troubleshooting.md
       - Restore: recover/restore.md
+      - recover/delta.md
       - recover/instant.md
       - Rehearse: recover/rehearse.md
       - Extract a table: recover/extract.md
@@ -103,6 +104,7 @@ nav:
       - reference/metrics.md
       - reference/limits.md
       - reference/stores.md
+      - reference/targets.md
       - reference/restores.md
       - reference/rare-cases.md
       - reference/daemon.md

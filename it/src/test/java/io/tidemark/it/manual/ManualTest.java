@@ -40,8 +40,8 @@ final class ManualTest {
             "docs/recover/restore.md: What can be restored",
             "docs/recover/restore.md: In place",
             "docs/recover/copies.md: Make a copy",
-            "docs/recover/restore.md: Over a stopped cluster",
-            "docs/recover/restore.md: Single databases",
+            "docs/recover/delta.md",
+            "docs/recover/copies.md: Single databases",
             "docs/recover/copies.md: When the copy",
             "docs/recover/disaster-recovery.md: Step by step");
 
@@ -52,8 +52,8 @@ final class ManualTest {
             "docs/operate/keys.md",
             "docs/operate/repositories.md",
             "docs/operate/expiry.md",
-            "docs/recover/restore.md: Over a stopped cluster",
-            "docs/recover/restore.md: Single databases",
+            "docs/recover/delta.md",
+            "docs/recover/copies.md: Single databases",
             "docs/recover/copies.md: When the copy");
 
     private static final String ACCIDENT = "2026-11-27 02:59:00+01:00";

@@ -56,7 +56,7 @@ final class ShortOutputTest {
         assertThat(said).contains("note        the backup is of a stopped directory");
         require(
                 "restore",
-                "recover/restore.md",
+                "reference/restores.md",
                 new Ended(
                         0,
                         said.replaceAll("(?m)^note.*\n", "")
