@@ -26,6 +26,7 @@
     <module>check</module>
     <module>rescue</module>
     <module>tools</module>
+    <module>demo</module>
     <module>setup</module>
     <module>daemon</module>
     <module>plugin</module>

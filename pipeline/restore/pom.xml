@@ -69,5 +69,15 @@
       <artifactId>keys</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>archive</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

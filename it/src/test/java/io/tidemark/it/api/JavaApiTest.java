@@ -8,7 +8,7 @@ import io.tidemark.it.cluster.Standby;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.it.s3.S3Servers;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

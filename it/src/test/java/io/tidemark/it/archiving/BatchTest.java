@@ -7,7 +7,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

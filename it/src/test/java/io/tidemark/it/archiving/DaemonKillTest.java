@@ -9,7 +9,7 @@ import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Repositories;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

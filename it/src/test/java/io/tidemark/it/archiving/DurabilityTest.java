@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

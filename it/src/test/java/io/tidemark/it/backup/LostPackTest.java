@@ -7,7 +7,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.ClusterCommands;
 import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;

@@ -9,7 +9,7 @@ import io.tidemark.it.kmip.ImitatedKms;
 import io.tidemark.it.kmip.ServerBehaviour;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.kmip.testing.Dialect;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import org.junit.jupiter.api.Test;

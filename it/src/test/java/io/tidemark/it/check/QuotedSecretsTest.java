@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.demo.Product;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.Product;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;

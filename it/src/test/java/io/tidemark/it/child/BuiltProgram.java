@@ -1,6 +1,6 @@
 package io.tidemark.it.child;
 
-import io.tidemark.pipeline.tools.servers.SearchPath;
+import io.tidemark.pipeline.demo.servers.SearchPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

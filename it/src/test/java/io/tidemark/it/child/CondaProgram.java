@@ -1,7 +1,7 @@
 package io.tidemark.it.child;
 
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
-import io.tidemark.pipeline.tools.servers.SearchPath;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.servers.SearchPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.tidemark.it.child;
 
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

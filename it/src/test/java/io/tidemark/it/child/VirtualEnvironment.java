@@ -1,6 +1,6 @@
 package io.tidemark.it.child;
 
-import io.tidemark.pipeline.tools.servers.PackageInstaller;
+import io.tidemark.pipeline.demo.servers.PackageInstaller;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.azure.core.util.DateTimeRfc1123;
 import com.azure.storage.common.StorageSharedKeyCredential;
 import io.tidemark.it.child.BuiltProgram;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import io.tidemark.sinks.testing.cloud.CloudClient;
 import java.io.IOException;
 import java.net.URI;

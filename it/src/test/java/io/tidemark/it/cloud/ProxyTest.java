@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.sinks.testing.Tinyproxy;
 import io.tidemark.sinks.testing.cloud.CloudClient;
 import io.tidemark.sinks.testing.cloud.LoopbackCertificate;

@@ -2,8 +2,8 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

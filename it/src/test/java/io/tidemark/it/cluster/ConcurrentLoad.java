@@ -2,7 +2,7 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Random;

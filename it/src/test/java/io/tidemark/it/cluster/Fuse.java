@@ -3,11 +3,11 @@ package io.tidemark.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tidemark.pipeline.demo.Product;
+import io.tidemark.pipeline.demo.scratch.Account;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
-import io.tidemark.pipeline.tools.demo.Product;
-import io.tidemark.pipeline.tools.scratch.Account;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
-import io.tidemark.pipeline.tools.scratch.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

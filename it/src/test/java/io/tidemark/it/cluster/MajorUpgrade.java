@@ -1,8 +1,8 @@
 package io.tidemark.it.cluster;
 
 import io.tidemark.it.child.PostgresClients;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

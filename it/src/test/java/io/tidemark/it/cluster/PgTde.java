@@ -1,7 +1,7 @@
 package io.tidemark.it.cluster;
 
 import io.tidemark.it.kmip.KmsServer;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -3,10 +3,10 @@ package io.tidemark.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.base.host.Installation;
-import io.tidemark.pipeline.tools.demo.Product;
-import io.tidemark.pipeline.tools.scratch.PostgresArchive;
-import io.tidemark.pipeline.tools.scratch.Programs;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.Product;
+import io.tidemark.pipeline.demo.scratch.PostgresArchive;
+import io.tidemark.pipeline.demo.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -2,8 +2,8 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
-import io.tidemark.pipeline.tools.servers.SearchPath;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.servers.SearchPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteOrder;

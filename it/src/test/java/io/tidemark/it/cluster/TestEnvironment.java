@@ -1,8 +1,8 @@
 package io.tidemark.it.cluster;
 
-import io.tidemark.pipeline.tools.demo.Product;
-import io.tidemark.pipeline.tools.scratch.Programs;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.Product;
+import io.tidemark.pipeline.demo.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

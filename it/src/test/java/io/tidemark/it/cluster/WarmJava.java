@@ -2,7 +2,7 @@ package io.tidemark.it.cluster;
 
 import com.sun.jna.Native;
 import io.tidemark.pipeline.CommandHost;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

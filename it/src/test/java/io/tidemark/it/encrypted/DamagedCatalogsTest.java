@@ -8,7 +8,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.ClusterCommands;
 import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.testing.MeddlingStore;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.Standby;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.PyKmip;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.sql.Connection;
 import java.util.List;
 import org.junit.jupiter.api.Test;

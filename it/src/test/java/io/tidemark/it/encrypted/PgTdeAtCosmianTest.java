@@ -7,7 +7,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.Cosmian;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.sql.Connection;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

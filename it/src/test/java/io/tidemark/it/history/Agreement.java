@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.tidemark.it.history;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

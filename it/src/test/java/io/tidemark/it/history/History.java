@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.history.CommitLedger.Commit;
-import io.tidemark.pipeline.tools.demo.Product;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.Product;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

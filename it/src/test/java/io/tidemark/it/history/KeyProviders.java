@@ -2,7 +2,7 @@ package io.tidemark.it.history;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

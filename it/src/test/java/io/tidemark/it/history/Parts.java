@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.FileHarm;
 import io.tidemark.it.cluster.Mishaps;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

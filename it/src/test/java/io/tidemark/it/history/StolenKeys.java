@@ -3,8 +3,8 @@ package io.tidemark.it.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.pipeline.tools.scratch.Programs;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

@@ -1,7 +1,7 @@
 package io.tidemark.it.inprocess;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.io.IOException;

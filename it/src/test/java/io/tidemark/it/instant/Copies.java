@@ -3,7 +3,7 @@ package io.tidemark.it.instant;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Fuse;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;

@@ -8,7 +8,7 @@ import io.tidemark.it.cluster.Damage;
 import io.tidemark.it.cluster.Fuse;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

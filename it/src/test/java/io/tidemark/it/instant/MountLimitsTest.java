@@ -8,7 +8,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Fuse;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;

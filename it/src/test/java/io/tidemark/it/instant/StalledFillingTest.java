@@ -10,7 +10,7 @@ import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.proxy.ChaosProxy;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

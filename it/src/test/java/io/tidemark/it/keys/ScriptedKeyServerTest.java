@@ -11,7 +11,7 @@ import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.testing.ScriptedKmipServer;
 import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.tidemark.it.keys;
 
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.kmip.testing.Pki;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.tidemark.it.kmip;
 
 import io.tidemark.kmip.testing.Pki;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
-import io.tidemark.pipeline.tools.servers.SearchPath;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
+import io.tidemark.pipeline.demo.servers.SearchPath;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

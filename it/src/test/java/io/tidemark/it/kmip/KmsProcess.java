@@ -1,7 +1,7 @@
 package io.tidemark.it.kmip;
 
 import io.tidemark.kmip.testing.Pki;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 

@@ -2,8 +2,8 @@ package io.tidemark.it.kmip;
 
 import io.tidemark.it.child.VirtualEnvironment;
 import io.tidemark.kmip.testing.Pki;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
-import io.tidemark.pipeline.tools.servers.PyKmipProcess;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
+import io.tidemark.pipeline.demo.servers.PyKmipProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

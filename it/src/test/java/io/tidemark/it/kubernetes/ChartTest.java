@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.it.child.DebianProgram;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import io.tidemark.sinks.testing.cloud.LoopbackCertificate;
 import java.io.IOException;
 import java.net.URI;

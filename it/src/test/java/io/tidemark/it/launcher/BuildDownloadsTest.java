@@ -3,7 +3,7 @@ package io.tidemark.it.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.pipeline.tools.servers.SearchPath;
+import io.tidemark.pipeline.demo.servers.SearchPath;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

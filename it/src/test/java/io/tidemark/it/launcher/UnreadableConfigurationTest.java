@@ -7,7 +7,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.Shipped;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

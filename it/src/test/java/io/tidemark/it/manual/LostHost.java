@@ -2,8 +2,8 @@ package io.tidemark.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.demo.scratch.Programs;
 import io.tidemark.pipeline.setup.units.Systemctl;
-import io.tidemark.pipeline.tools.scratch.Programs;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp.Reply;
 import java.io.IOException;

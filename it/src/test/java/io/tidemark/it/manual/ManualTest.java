@@ -6,7 +6,7 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.manual.ManualHost.Layout;
 import io.tidemark.it.manual.ManualPages.Code;
 import io.tidemark.it.manual.ManualPages.Kind;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

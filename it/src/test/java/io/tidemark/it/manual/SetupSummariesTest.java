@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.manual.ManualHost.Layout;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.TestClock;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.manual.ManualHost.Layout;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.ClusterCommands;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -9,7 +9,7 @@ import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.PlaintextSearch;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.base.host.ShellWord;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

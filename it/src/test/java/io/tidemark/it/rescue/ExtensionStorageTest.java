@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

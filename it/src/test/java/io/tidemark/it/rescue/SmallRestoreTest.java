@@ -8,7 +8,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.Programs;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

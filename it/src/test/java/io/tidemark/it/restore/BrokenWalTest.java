@@ -6,7 +6,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.Mishaps;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -11,7 +11,7 @@ import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.Gate;
 import io.tidemark.it.s3.proxy.HttpHead;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.sql.Connection;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.Fault;
 import io.tidemark.it.s3.proxy.FaultPlan;
 import io.tidemark.it.s3.proxy.HttpHead;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package io.tidemark.it.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.child.CondaProgram;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.tidemark.it.s3;
 
 import io.tidemark.it.child.CondaProgram;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
-import io.tidemark.pipeline.tools.servers.MinioProcess;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
+import io.tidemark.pipeline.demo.servers.MinioProcess;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,7 @@
 package io.tidemark.it.s3;
 
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import io.tidemark.pipeline.postgres.testing.TestAuthority;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.tidemark.it.s3;
 
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

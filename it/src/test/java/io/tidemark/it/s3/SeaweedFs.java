@@ -1,7 +1,7 @@
 package io.tidemark.it.s3;
 
 import io.tidemark.it.child.CondaProgram;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

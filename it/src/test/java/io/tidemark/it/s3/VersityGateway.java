@@ -1,7 +1,7 @@
 package io.tidemark.it.s3;
 
 import io.tidemark.it.child.BuiltProgram;
-import io.tidemark.pipeline.tools.scratch.ChildServer;
+import io.tidemark.pipeline.demo.scratch.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

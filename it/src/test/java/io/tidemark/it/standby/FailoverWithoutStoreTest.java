@@ -9,7 +9,7 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.it.s3.proxy.ChaosProxy;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

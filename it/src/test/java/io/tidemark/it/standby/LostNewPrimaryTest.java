@@ -9,7 +9,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Damage;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.standby.FailoverLab.Node;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

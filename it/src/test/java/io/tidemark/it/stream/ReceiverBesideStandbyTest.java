@@ -6,7 +6,7 @@ import io.tidemark.it.child.Signals;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.cluster.WalReceiver;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,10 +1,10 @@
 package io.tidemark.it.tampering;
 
 import io.tidemark.it.inprocess.InProcessCommand;
-import io.tidemark.pipeline.tools.scratch.PostgresArchive;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
-import io.tidemark.pipeline.tools.scratch.Programs;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.PostgresArchive;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.tidemark.it.wal;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.wal.ChangeLedger.Kind;
 import io.tidemark.it.wal.ChangeLedger.Table;
-import io.tidemark.pipeline.tools.scratch.PostgresServer;
+import io.tidemark.pipeline.demo.scratch.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

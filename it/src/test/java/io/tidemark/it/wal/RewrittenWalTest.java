@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.demo.scratch.Programs;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import io.tidemark.pipeline.postgres.wal.MadeCopyKey;
 import io.tidemark.pipeline.postgres.wal.ReadWal;
 import io.tidemark.pipeline.postgres.wal.SegmentRewriter;
 import io.tidemark.pipeline.postgres.wal.TdeRecordSample;
 import io.tidemark.pipeline.postgres.wal.WaldumpLine;
-import io.tidemark.pipeline.tools.scratch.Programs;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

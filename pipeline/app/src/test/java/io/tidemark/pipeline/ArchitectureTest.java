@@ -58,6 +58,7 @@ final class ArchitectureTest {
             Map.entry("search", List.of("runtime")),
             Map.entry("runtime", List.of("keys")),
             Map.entry("tools", List.of("keys")),
+            Map.entry("demo", List.of("base")),
             Map.entry("keys", List.of("repository")),
             Map.entry("repository", List.of("postgres")),
             Map.entry("postgres", List.of("base")),
@@ -131,10 +132,16 @@ final class ArchitectureTest {
 
             assertThat(modules).map(one -> one.getFileName().toString()).hasSameElementsAs(ARROWS.keySet());
             for (Path module : modules) {
-                assertThat(module.resolve("src/main/java/io/tidemark/pipeline")
-                                .toFile()
-                                .list())
-                        .containsExactly(module.getFileName().toString());
+                for (String sources : List.of("src/main/java", "src/test/java")) {
+                    assertThat(module.resolve(sources + "/io/tidemark/pipeline")
+                                    .toFile()
+                                    .list())
+                            .as("a test lies in the module of its code")
+                            .containsExactly(module.getFileName().toString());
+                    assertThat(module.resolveSibling(
+                                    "app/" + sources + "/io/tidemark/pipeline/" + module.getFileName()))
+                            .doesNotExist();
+                }
             }
         }
     }

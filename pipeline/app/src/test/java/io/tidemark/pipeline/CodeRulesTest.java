@@ -155,7 +155,7 @@ final class CodeRulesTest {
                 .that()
                 .resideInAPackage("io.tidemark.pipeline..")
                 .and()
-                .resideOutsideOfPackage("..tools.demo..")
+                .resideOutsideOfPackage("..demo..")
                 .should()
                 .callMethodWhere(DescribedPredicate.<JavaMethodCall>describe(
                         "reads a whole file",

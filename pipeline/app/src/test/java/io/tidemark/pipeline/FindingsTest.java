@@ -13,6 +13,7 @@ import io.tidemark.pipeline.base.event.Severity;
 import io.tidemark.pipeline.daemon.metrics.ServiceView;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.daemon.notify.Inbox;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import io.tidemark.pipeline.postgres.PromotionFiles;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.repository.catalog.Repository;
@@ -24,7 +25,6 @@ import io.tidemark.pipeline.repository.catalog.sealed.Facts;
 import io.tidemark.pipeline.repository.catalog.sealed.SmallDocuments;
 import io.tidemark.pipeline.repository.filling.FillingDirectory;
 import io.tidemark.pipeline.runtime.cluster.DataDirectorySystem;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -279,7 +279,7 @@ final class FindingsTest {
 
     private ServiceView service(Concern caused) {
         return cluster.with(context -> ServiceView.of(
-                context,
+                context.site(),
                 Clock.offset(Clock.systemUTC(), later),
                 metrics -> {
                     EventLog log = metrics.counting(EventLog.silent()).ofCluster("prod");

@@ -162,7 +162,7 @@ final class RecordedAdviceTest {
         changeProvider(new ProviderFile.KmipOptions(
                 "localhost", kms.port(), "../pki/client-expired.crt", "../pki/client-alice.key", "../pki/ca.crt"));
         cluster.with(context -> {
-            Flux<Standing.Expiry> expiries = WatchedExpiries.of(context);
+            Flux<Standing.Expiry> expiries = WatchedExpiries.of(context.site());
             assertThat(awaitList(expiries))
                     .contains(Standing.Expiry.ofPgTde(
                             "client certificate", "prod", "ring", Instant.parse("2021-01-01T00:00:00Z")));

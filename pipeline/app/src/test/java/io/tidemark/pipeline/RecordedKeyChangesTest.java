@@ -7,9 +7,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import io.tidemark.pipeline.keys.tde.TdeDirectory;
 import io.tidemark.pipeline.keys.tde.TdeFiles;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

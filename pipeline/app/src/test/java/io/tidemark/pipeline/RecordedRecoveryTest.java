@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.RecordedCluster.segment;
 import static io.tidemark.pipeline.RecordedCluster.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

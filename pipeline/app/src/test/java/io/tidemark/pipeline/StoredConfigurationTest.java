@@ -3,8 +3,8 @@ package io.tidemark.pipeline;
 import static io.tidemark.pipeline.RecordedCluster.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.Contract;
-import io.tidemark.pipeline.tools.scratch.ScratchDirectory;
+import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
