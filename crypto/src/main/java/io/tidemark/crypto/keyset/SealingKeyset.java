@@ -36,7 +36,7 @@ public final class SealingKeyset implements AutoCloseable {
 
     /** Makes a new keyset with one key, which becomes the cluster's root key. */
     public static SealingKeyset create() {
-        return TinkKeyset.create();
+        return NewKeys.create();
     }
 
     /**
@@ -62,7 +62,7 @@ public final class SealingKeyset implements AutoCloseable {
 
     /** Returns a keyset with the same keys and a new one at the end, which is the primary. */
     public SealingKeyset withNewPrimary() {
-        return TinkKeyset.withNewPrimary(this);
+        return NewKeys.withNewPrimary(this);
     }
 
     /** Returns the plain JSON of the keyset, with exactly the bytes that were read or made. It is closed with this keyset. */
