@@ -375,4 +375,19 @@ final class VerifiedBackupTest {
                 .satisfies(damage -> assertThat(damage.why()).contains("sha256"));
         assertThat(damage(verify())).hasSize(1);
     }
+
+    @Test
+    void conflictingWalElsewhere_hidesNoBreak() {
+        bench.run();
+        archive(wal(30_000), 0, 15);
+        archive(wal(31_000), 15, SEGMENTS);
+        awaitDone(bench.put(
+                shelf,
+                ObjectNames.rival(
+                        Shelf.SYSTEM, segment(3).timeline(), segment(3).toString(), "0123456789abcdef"),
+                "wal",
+                Arrays.copyOfRange(wal(32_000), 3 << 20, 4 << 20)));
+
+        assertThat(damage(verify())).extracting(Damage::kind).containsExactly(Damage.Kind.BROKEN_CHAIN);
+    }
 }

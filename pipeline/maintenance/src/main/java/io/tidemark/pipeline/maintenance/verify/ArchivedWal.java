@@ -36,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 
 /** The WAL of one system as {@code verify} sees it. It reads the inventory when it is made; afterwards any thread may use it. */
@@ -52,7 +53,7 @@ final class ArchivedWal {
     private final StreamedWal streamed;
     private final Map<TimelineId, StoredHistory> histories;
     private final Map<TimelineId, Long> averageBytes = new HashMap<>();
-    private final boolean hasBranches;
+    private final Set<String> writtenTwice;
     private final Set<CatalogName> captures = ConcurrentHashMap.newKeySet();
 
     /** @param isNeeded which of the stored segments are verified */
@@ -68,7 +69,8 @@ final class ArchivedWal {
         this.clock = clock;
         this.normal = inventory.normalSegments();
         this.histories = inventory.readHistories((timeline, why) -> Unreadable.isAboutOneObject(why));
-        this.hasBranches = !inventory.rivalWal().isEmpty();
+        this.writtenTwice =
+                inventory.rivalFiles().stream().map(CatalogName.Rival::file).collect(Collectors.toSet());
         inventory
                 .timelines()
                 .forEach(one -> averageBytes.put(one.timeline(), one.storedBytes() / Math.max(1, one.segments())));
@@ -140,9 +142,11 @@ final class ArchivedWal {
         return normal.contains(segment);
     }
 
-    /** Where WAL was written twice, neighbours may belong to different branches. A restore finds out which belong together. */
-    boolean hasBranches() {
-        return hasBranches;
+    /** Whether this segment or the one before it was written twice. They may belong to different branches, and a restore finds out which fit. */
+    boolean mayChangeBranchAt(WalSegmentName segment) {
+        WalSegmentName before = TimelinePath.of(history(segment.timeline()))
+                .segmentAt(segment.start(size).plus(-1), size);
+        return writtenTwice.contains(segment.toString()) || writtenTwice.contains(before.toString());
     }
 
     TimelineHistory history(TimelineId timeline) {

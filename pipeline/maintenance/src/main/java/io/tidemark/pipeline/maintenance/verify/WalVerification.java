@@ -187,7 +187,7 @@ final class WalVerification {
 
     /** @param blamed lies in this stretch, so that always the same stretch decides about the record */
     private void broken(WalSegmentName blamed, WalSegmentName next, WalEnd end) {
-        if (!wal.hasBranches()) {
+        if (!wal.mayChangeBranchAt(next)) {
             damage.add(Damage.of(
                             wal.name(blamed),
                             Damage.Kind.BROKEN_CHAIN,
