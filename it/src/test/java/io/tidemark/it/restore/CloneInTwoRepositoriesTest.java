@@ -60,6 +60,9 @@ final class CloneInTwoRepositoriesTest {
                     .findFirst()
                     .orElseThrow()
                     .group(1);
+            assertThat(answers.refusedRestore(8, "--repository=second"))
+                    .as("the optional repository alone would give the clone's rows")
+                    .contains("repository \"local\" has conflicting WAL");
 
             assertThat(cluster.recovered("named", "--branch", own))
                     .isEqualTo(production.last().state());

@@ -222,6 +222,7 @@ public final class Restore implements AutoCloseable {
             throw refused;
         }
         sources.leavingNotice().ifPresent(noticeReader);
+        new UnaskedRepositories(sources).requireNoConflict(plan);
         return sources.creation().announcedIn(plan);
     }
 
