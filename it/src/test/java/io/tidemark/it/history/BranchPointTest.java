@@ -191,4 +191,22 @@ final class BranchPointTest {
             found.forEach(ScratchDirectory::delete);
         }
     }
+
+    @Test
+    void restoreToTheEndOfTheOnlyBackup_leavesThatBackupRestorable() throws Exception {
+        histories.run(8, DIRECTORIES, history -> {
+            Production production = history.production();
+            CommitLedger.Commit kept = history.ledger().head();
+            Writes.transaction(history, 5);
+            stopArchiving(history);
+            production.crash();
+            new Restores(history)
+                    .replace(
+                            List.of("--in-place", "--immediate"), new Target(List.of(), List.of(kept), 1, any -> true));
+            production.push("00000002.history");
+
+            Agreement.require(history);
+            new Restores(history).copy(new Target(List.of(), List.of(kept), 2, any -> true));
+        });
+    }
 }

@@ -303,6 +303,6 @@ final class BranchDecision {
                 .toList();
         long segments = Long.divideUnsigned(end.distanceFrom(wal.first().start(size)), size.bytes());
         long stored = wal.segments() == 0 ? 0 : wal.storedBytes() / wal.segments() * segments;
-        return new WalReach(wal.first(), last.file(), segments, stored, gaps, null);
+        return new WalReach(wal.first(), last.file(), segments, stored, gaps, null, null);
     }
 }

@@ -52,7 +52,7 @@ public final class WalProof {
      */
     public Lsn end() {
         Lsn archived = wal.lastPosition(size);
-        return (isStopped() || wal.endsInOwnSegmentOf(backup))
+        return (isStopped() || wal.endsInOwnSegmentOf(backup) || wal.inheritsEndOf(backup))
                         && archived.isBefore(backup.stop().lsn())
                 ? backup.stop().lsn()
                 : archived;

@@ -128,7 +128,9 @@ public final class Timelines {
 
     /** Whether the path has all WAL that a backup needs itself. The backup of a stopped directory contains that WAL. */
     public boolean isWhole(Header backup, TimelinePath path) {
-        return backup.origin() == BackupOrigin.STOPPED || replays(backup, path, backup.archivedUntil());
+        return backup.origin() == BackupOrigin.STOPPED
+                || replays(backup, path, backup.archivedUntil())
+                || parentsCopy(path).isPresent() && reach(path, backup.redo()).inheritsEndOf(backup);
     }
 
     /** Returns the stored WAL of a path between two positions, with one span for each timeline, the oldest first. */
@@ -220,14 +222,7 @@ public final class Timelines {
 
     /** Returns the old timeline's segment with the branch point, if the path's last timeline lacks its own first segment and the old one has that WAL. */
     public Optional<WalSegmentName> parentsCopy(TimelinePath path) {
-        Lsn branch = path.legs().get(path.legs().size() - 1).begin();
-        WalSegmentName first = WalSegmentName.of(path.timeline(), branch, size);
-        return path.legs().stream()
-                .filter(leg ->
-                        !wal.contains(first) && leg.end() != null && leg.end().isAfter(first.start(size)))
-                .map(leg -> first.withTimeline(leg.timeline()))
-                .filter(wal::contains)
-                .reduce((older, newer) -> newer);
+        return WalReach.parentsCopy(path, size, wal);
     }
 
     /** Returns the paths to all timelines that branch off from the last one of this path, oldest first. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param storedBytes about how many bytes these segments take in the repository
  * @param gaps the missing segments after {@code through}; empty if neither a later segment nor a history file shows that there were more
  * @param streamedEnd where the WAL ends if only the beginning of {@code through} is stored, in streamed pieces or a {@code .partial} file; otherwise null
+ * @param inheritedEnd the branch point, if the last timeline has no WAL yet and recovery goes on in its parent's segment up to there; otherwise null
  */
 public record WalReach(
         WalSegmentName first,
@@ -30,7 +31,8 @@ public record WalReach(
         long segments,
         long storedBytes,
         List<Gap> gaps,
-        @Nullable Lsn streamedEnd) {
+        @Nullable Lsn streamedEnd,
+        @Nullable Lsn inheritedEnd) {
     /** More gaps are not named, because nobody would read them all. */
     private static final int MAX_GAPS = 20;
 
@@ -65,11 +67,41 @@ public record WalReach(
                                 && streamedEnd.isBefore(backup.stop().lsn()));
     }
 
+    /** Whether the last WAL of a backup is in the parent's segment, as after a restore to the end of that backup. */
+    public boolean inheritsEndOf(Header backup) {
+        return inheritedEnd != null && !inheritedEnd.isBefore(backup.stop().lsn());
+    }
+
     /** Follows the path from run to run. */
     public static WalReach along(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
         WalReach reach = unbroken(path, path.segmentAt(from, size), size, wal);
         List<Gap> gaps = reach.gapsAfter(path, size, wal, MAX_GAPS);
-        return new WalReach(reach.first, reach.through, reach.segments, reach.storedBytes, gaps, reach.streamedEnd);
+        Lsn branch = path.legs().get(path.legs().size() - 1).begin();
+        boolean inherits = gaps.isEmpty()
+                && parentsCopy(path, size, wal)
+                        .filter(copy -> copy.start(size).equals(reach.end(size)))
+                        .filter(copy -> !wal.unfinishedEnd(copy).orElse(branch).isBefore(branch))
+                        .isPresent();
+        return new WalReach(
+                reach.first,
+                reach.through,
+                reach.segments,
+                reach.storedBytes,
+                gaps,
+                reach.streamedEnd,
+                inherits ? branch : null);
+    }
+
+    /** See {@link Timelines#parentsCopy}. */
+    static Optional<WalSegmentName> parentsCopy(TimelinePath path, WalSegmentSize size, SegmentRuns wal) {
+        Lsn branch = path.legs().get(path.legs().size() - 1).begin();
+        WalSegmentName first = WalSegmentName.of(path.timeline(), branch, size);
+        return path.legs().stream()
+                .filter(leg ->
+                        !wal.contains(first) && leg.end() != null && leg.end().isAfter(first.start(size)))
+                .map(leg -> first.withTimeline(leg.timeline()))
+                .filter(wal::contains)
+                .reduce((older, newer) -> newer);
     }
 
     /** Returns all gaps of a path after a position, each with one span for each of its timelines. A break is the segment after it. */
@@ -139,7 +171,8 @@ public record WalReach(
                 segments,
                 bytes,
                 List.of(),
-                through == null ? null : wal.unfinishedEnd(through).orElse(null));
+                through == null ? null : wal.unfinishedEnd(through).orElse(null),
+                null);
     }
 
     /** Returns how far a recovery from a backup gets along a path. */
