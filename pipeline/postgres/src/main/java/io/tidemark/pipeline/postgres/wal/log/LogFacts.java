@@ -307,9 +307,13 @@ public record LogFacts(
                 seamWith(next));
     }
 
+    /** Whether it is not known how the records link to their neighbours, as in metadata up to version 1.4.0. */
+    public boolean lacksSeam() {
+        return seam == null && records > 0;
+    }
+
     private @Nullable Seam seamWith(LogFacts next) {
-        boolean isUnknown = seam == null && records > 0 || next.seam == null && next.records > 0;
-        return isUnknown ? null : merged(seam, next.seam, Seam::and);
+        return lacksSeam() || next.lacksSeam() ? null : merged(seam, next.seam, Seam::and);
     }
 
     /**

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the {@link Conflict}s of one system. Without conflicting WAL and without a decision about it, that takes no request. */
+/** Finds the {@link Conflict}s of one system.  */
 record ConflictSearch(Inventory system, TimelineMarks marks) {
 
     List<Conflict> all() {

@@ -369,7 +369,9 @@ public final class Inventory {
 
     /** Returns the conflicts that these marks leave, by timeline. It reads with each call. */
     public List<Conflict> conflicts(TimelineMarks decisions) {
-        return new ConflictSearch(this, decisions).all();
+        return rivalFiles().isEmpty() && decisions.branches().isEmpty()
+                ? List.of()
+                : new ConflictSearch(this, decisions).all();
     }
 
     /** Returns the full name of a branch that a person has typed; empty if no WAL file has that content. */

@@ -100,6 +100,11 @@ public final class ArchivedLog {
         return new ArchivedLog(this, Uninspected.PASSED_OVER, listed, asked);
     }
 
+    /** Returns the same log, whose searches also read the segments whose metadata has no seam. */
+    public ArchivedLog withSeams() {
+        return new ArchivedLog(this, Uninspected.READ_FOR_SEAMS, listed, asked);
+    }
+
     /** Returns the same log, whose searches ask only for the segments that a listing has shown. */
     public ArchivedLog ofListed(Predicate<WalSegmentName> stored) {
         return new ArchivedLog(this, inspections.uninspected(), stored, asked);
@@ -235,7 +240,9 @@ public final class ArchivedLog {
 
     /** Returns empty if the segment is missing. */
     private Mono<Described> described(WalSegmentName segment, @Nullable SegmentLog known) {
-        return known != null && known.facts().cut().stream().allMatch(LogFacts.Part.UNSEEN_ENDS::equals)
+        return known != null
+                        && inspections.isEnough(known.facts())
+                        && known.facts().cut().stream().allMatch(LogFacts.Part.UNSEEN_ENDS::equals)
                 ? Mono.just(new Described(segment, Mono.just(known)))
                 : segments.find(segment)
                         .map(form -> new Described(segment, inspections.of(segment, form)))

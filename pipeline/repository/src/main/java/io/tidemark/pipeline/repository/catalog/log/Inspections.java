@@ -31,6 +31,8 @@ final class Inspections {
     /** Says what a search does with a segment whose facts do not describe its records. */
     enum Uninspected {
         READ,
+        /** As {@link #READ}, and metadata without a seam does not count. */
+        READ_FOR_SEAMS,
         PASSED_OVER
     }
 
@@ -94,7 +96,14 @@ final class Inspections {
 
     /** Describes a segment by its metadata if possible, otherwise by reading its records. */
     Mono<SegmentLog> of(WalSegmentName segment, SegmentForm form) {
-        return of(segment, form, any -> true);
+        return of(segment, form, this::isEnough);
+    }
+
+    /** Whether stored results spare the reading of a segment. */
+    boolean isEnough(LogFacts stored) {
+        return uninspected != Uninspected.READ_FOR_SEAMS
+                || !stored.lacksSeam()
+                || !stored.damage().isEmpty();
     }
 
     /** @param isEnough says whether stored results are used */
@@ -108,7 +117,7 @@ final class Inspections {
                 .switchIfEmpty(Mono.defer(
                         () -> indexed ? index.segment(segment, archived).filter(isEnough) : Mono.empty()))
                 .map(found -> new SegmentLog(segment, archived, found))
-                .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isUnfinished()
+                .switchIfEmpty(Mono.defer(() -> uninspected != Uninspected.PASSED_OVER || form.isUnfinished()
                         ? inspected(segment)
                                 .map(found -> new SegmentLog(segment, archived, found))
                                 .delayUntil(found -> indexed ? index.keep(found) : Mono.empty())

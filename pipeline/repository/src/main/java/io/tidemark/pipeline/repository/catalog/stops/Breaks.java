@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.repository.catalog.stops;
 
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
-import static io.tidemark.pipeline.base.control.Await.awaitEach;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -36,17 +35,15 @@ public final class Breaks {
     private final Map<WalSegmentName, Seam> byFirst = new ConcurrentHashMap<>();
     private final Map<WalSegmentName, Seam> byLast = new ConcurrentHashMap<>();
 
-    /** Returns the first break after a position, in the WAL that a recovery replays. Segments that were never inspected are passed over. */
+    /** Returns the first break in the WAL that a recovery replays. Segments whose metadata has no seam are read, and the index keeps the result. */
     public static Optional<WalSegmentName> first(ArchivedLog log, Timelines timelines, List<LogSpan> way) {
         Breaks breaks = new Breaks();
         for (LogSpan span : way) {
-            awaitEach(
-                    log.ofInspected()
-                            .forwards(
-                                    List.of(span), facts -> breaks.mayHide(span.timeline(), facts, log.segmentSize())),
-                    segment -> breaks.read(log, segment));
+            LogQuestion mayHide =
+                    facts -> breaks.mayHide(span.timeline(), facts, log.segmentSize()) || facts.lacksSeam();
+            awaitDone(log.withSeams().forwards(List.of(span), mayHide));
         }
-        return breaks.settle(log, timelines, way).stream().findFirst();
+        return breaks.settle(log.withSeams(), timelines, way).stream().findFirst();
     }
 
     /** Notes what a search has come across, and returns whether it must look closer. Any thread may call this. */
@@ -97,8 +94,7 @@ public final class Breaks {
             Seam earlier = byLast.get(before);
             if (earlier == null && isOfParent && isReplayed.test(before)) {
                 // The parent has gone on, so its segment lies in the middle of a directory.
-                earlier = awaitOptional(log.ofInspected()
-                                .forwards(List.of(new LogSpan(before, before)), LogQuestion.ANYTHING)
+                earlier = awaitOptional(log.forwards(List.of(new LogSpan(before, before)), LogQuestion.ANYTHING)
                                 .mapNotNull(one -> one.facts().seam())
                                 .next())
                         .orElse(null);
@@ -117,7 +113,7 @@ public final class Breaks {
         return within;
     }
 
-    /** Forgets a break before a segment, because that segment or its predecessor was replaced. */
+    /** Forgets the break before a segment. The caller has seen that this segment or the one before it was replaced. */
     void forget(WalSegmentName segment) {
         found.remove(segment);
     }

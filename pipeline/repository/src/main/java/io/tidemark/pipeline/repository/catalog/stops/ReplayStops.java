@@ -59,7 +59,7 @@ public final class ReplayStops {
     private long skipped;
     private boolean wasLimited;
 
-    /** Makes the next search ask all segments again. It does not in an archive that was too large for one search, because that would never end. */
+    /** Makes the next search ask all segments again. If one search was not enough for them, it does nothing: the searches would never reach the oldest. */
     public void searchAgain() {
         searched = wasLimited ? searched : new SegmentRuns();
     }
@@ -122,7 +122,7 @@ public final class ReplayStops {
         wasLimited |= skipped > 0;
         found.entrySet()
                 .removeIf(one -> one.getValue().cause() == GapCause.DAMAGED && !isStillDamaged(log, one.getKey()));
-        broken = breaks.settle(log, timelines, way);
+        broken = breaks.settle(log.ofInspected(), timelines, way);
     }
 
     /**
@@ -133,7 +133,7 @@ public final class ReplayStops {
     public List<SegmentLog> searchAll(ArchivedLog log, Timelines timelines, List<LogSpan> way, LogQuestion also) {
         List<SegmentLog> answers = find(log, way, also);
         way.forEach(span -> searched.take(timelines.wal(), span));
-        broken = breaks.settle(log, timelines, way);
+        broken = breaks.settle(log.ofInspected(), timelines, way);
         return answers;
     }
 
