@@ -41,7 +41,7 @@ record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys, Exclusi
     }
 
     SourceWalk walk(Consumer<String> warnings) throws IOException {
-        return new SourceWalk(directory, wal, exclusions, warnings);
+        return new SourceWalk.Stopped(directory, wal, exclusions, warnings);
     }
 
     /** @throws RefusedForSafety if a server runs on the directory, or ran since it was inspected */

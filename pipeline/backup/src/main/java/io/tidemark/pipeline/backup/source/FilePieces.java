@@ -213,7 +213,7 @@ final class FilePieces implements ServerPieces {
 
     private void count() {
         long bytes = 0;
-        try (LiveWalk walk = walk(warning -> {})) {
+        try (SourceWalk walk = walk(warning -> {})) {
             for (Optional<SourceWalk.Found> next = walk.next(); next.isPresent(); next = walk.next()) {
                 bytes += next.get().entry() instanceof SourceFile file
                         ? file.stat().size()
@@ -240,9 +240,9 @@ final class FilePieces implements ServerPieces {
         }
     }
 
-    private LiveWalk walk(Consumer<String> warnings) throws IOException {
+    private SourceWalk walk(Consumer<String> warnings) throws IOException {
         String version = "PG_" + server.postgres() + "_" + PgControl.read(root).catalogVersion();
-        return new LiveWalk(
+        return new SourceWalk.Running(
                 root, reading.tablespaces(), version, parts.settings().excluded(), warnings, run::skipped);
     }
 

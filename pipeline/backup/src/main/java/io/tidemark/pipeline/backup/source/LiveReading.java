@@ -62,7 +62,7 @@ final class LiveReading implements AutoCloseable {
 
     private static final int JOINED_CHUNKS = 128;
 
-    private final LiveWalk walk;
+    private final SourceWalk walk;
     private final ClusterShape shape;
     private final TornPages torn;
     private final ConcurrentLinkedQueue<ChunkSlot> slots;
@@ -93,7 +93,7 @@ final class LiveReading implements AutoCloseable {
      * @param slots free memory for chunks
      */
     LiveReading(
-            LiveWalk walk,
+            SourceWalk walk,
             ClusterShape shape,
             TornPages torn,
             ConcurrentLinkedQueue<ChunkSlot> slots,

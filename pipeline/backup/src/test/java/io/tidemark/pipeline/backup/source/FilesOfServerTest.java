@@ -339,7 +339,7 @@ final class FilesOfServerTest {
 
     private LiveReading reading(Path root) throws IOException {
         return new LiveReading(
-                new LiveWalk(root, List.of(), "PG_17_202406281", Exclusions.NONE, warning -> {}, link -> {}),
+                new SourceWalk.Running(root, List.of(), "PG_17_202406281", Exclusions.NONE, warning -> {}, link -> {}),
                 served.server().shape(),
                 new TornPages(ServedCluster.START),
                 new ConcurrentLinkedQueue<>(),
