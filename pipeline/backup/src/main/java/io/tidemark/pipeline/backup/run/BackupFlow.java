@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -30,19 +29,19 @@ import reactor.core.publisher.Mono;
 /**
  * Turns the files of a cluster into the packs that repositories store. It uses its parts, and does not close them.
  *
- * @param earlierPages returns what earlier backups have; that is known only when the first piece arrives
+ * @param earlier what earlier backups have
  */
 record BackupFlow(
         BackupParts parts,
         EncryptionDetector detector,
-        Supplier<EarlierPages> earlierPages,
+        EarlierPages earlier,
         ChunkWork work,
         Packing packing,
         TargetSet targets,
         SystemIdentifier system,
         BackupLabel label) {
     /**
-     * A backup in. Emits each pack when it is durable.
+     * The stages of a backup. Emits each pack when it is durable.
      *
      * @param pieces in the order of reading
      */
@@ -101,7 +100,6 @@ record BackupFlow(
         if (untouched.isEmpty() && chunks.isEmpty()) {
             return Mono.just(piece);
         }
-        EarlierPages earlier = earlierPages.get();
         Mono<List<KnownFile>> known = piece instanceof Chunk chunk
                 ? chunk.file().earlier(earlier::file).map(List::of)
                 : earlier.smallFiles(

@@ -1,13 +1,12 @@
 package io.tidemark.pipeline.backup.run;
 
+import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
-import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.lengths.Baseline;
 import io.tidemark.pipeline.backup.lengths.RecentGrowth;
 import io.tidemark.pipeline.backup.request.BackupEvent;
@@ -16,7 +15,6 @@ import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.tde.PlainTables;
-import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.base.event.Event;
 import io.tidemark.pipeline.base.failure.Busy;
 import io.tidemark.pipeline.base.failure.DeadlinePassed;
@@ -51,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -61,15 +60,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * One backup while it is made: what becomes of the pieces of a cluster's files, wherever these were read.
- *
- * <ol>
- *   <li>{@link #begin} chooses an earlier backup to build on, and says in every repository that this backup runs ({@link Intents}).
- *   <li>{@link #store} turns the files into packs, and uploads each pack to all repositories ({@link BackupFlow}).
- *   <li>{@link #publish} compares the result with its source once more ({@link FinalCheck}) and with what a cluster must have
- *       ({@link ClusterGuard}), and uploads the manifest. Only now the backup exists.
- * </ol>
- *
- * <p>The steps follow each other, on changing threads. Closing the run frees everything, at any moment.
+ * Closing the run frees everything, at any moment.
  */
 public final class BackupRun implements AutoCloseable {
 
@@ -146,43 +137,77 @@ public final class BackupRun implements AutoCloseable {
         return earlier;
     }
 
-    /**
-     * Says which WAL the backup needs; called before {@link #begin}.
-     *
-     * @param segment no restore of this backup reads WAL before it
-     */
-    public void needFrom(WalSegmentName segment) {
-        intents.needFrom(segment);
+    /** A backup. It exists from the moment at which its manifest is put. */
+    public BackupResult take(ClusterSource source, Instant began) {
+        return whileAnnounced(() -> {
+            source.firstWal().ifPresent(intents::needFrom);
+            ParentChoice parent = new ParentChoice(parts, targets, intents, source.cluster());
+            buildOn(await(parent.choose(label.time(), source.checks(), source.keyFiles())));
+
+            BackupFlow flow = new BackupFlow(parts, detector, earlier, work, packing, targets, system, label);
+            awaitPacks(flow.in(source.pieces().doOnNext(guard::see)));
+            ClusterSource.End end = source.end();
+
+            ManifestBuilder.Made manifest = onFiles(() -> manifest(end.check()));
+            awaitDone(listed.required());
+            ClusterGuard.Lacks lacks = lacks(end.check().header(), manifest);
+            publish(manifest.with(lacks.into(manifest.facts())));
+            BackupResult result = result(end, manifest.footer(), lacks, began);
+            source.published();
+            return result;
+        });
     }
 
-    /**
-     * Chooses the earlier backup that this one builds on, and puts the intent. The caller's two steps run meanwhile.
-     *
-     * @param checks may refuse the backup, and stores the history of its timeline. The backup stores nothing else before that has succeeded
-     * @param keyFiles stores pg_tde's key files, after the checks
-     */
-    public Mono<Void> begin(BackedUpCluster origin, Mono<Void> checks, Mono<Void> keyFiles) {
-        return new ParentChoice(parts, targets, intents, origin)
-                .choose(label.time(), checks, keyFiles)
-                .doOnNext(this::buildOn)
-                .then();
-    }
-
-    /**
-     * Stores all pieces as packs. Completes when every pack
-     * is durable; fails with {@code KeysFailed} where pg_tde's keys are not this cluster's.
-     *
-     * @param pieces in the order of reading, each file's chunks in a row; read as fast as packs are uploaded
-     */
-    public Mono<Void> store(Flux<? extends Piece> pieces) {
-        return new BackupFlow(parts, detector, () -> earlier, work, packing, targets, system, label)
-                .in(pieces.doOnNext(guard::see))
-                .transform(inTurn(stored -> {
+    /** Waits until every pack is durable. Fails with {@code KeysFailed} if pg_tde's keys are not this cluster's. */
+    private void awaitPacks(Flux<ManifestLine.Pack> uploads) {
+        awaitDone(uploads.transform(inTurn(stored -> {
                     packs.add(stored);
                     return intents.keep();
                 }))
-                .then(Mono.fromRunnable(detector::requireRightKeys))
-                .then(Mono.fromRunnable(() -> listed.begin(packs)));
+                .then());
+        detector.requireRightKeys();
+        listed.begin(packs);
+    }
+
+    /** A disk that hangs must not hold up an interrupt. */
+    private <T> T onFiles(Callable<T> step) {
+        return await(Mono.fromCallable(step).subscribeOn(parts.files()).onErrorMap(IOException.class, Spill::failure));
+    }
+
+    /** The proof may have to read much WAL, so the intent is renewed first. */
+    private ClusterGuard.Lacks lacks(Header header, ManifestBuilder.Made made) {
+        Baseline known = await(Mono.fromFuture(baseline));
+        return guard.lacks(
+                targets.remaining().get(0).objects(), header, made.lines(parts.files()), known, intents.keep());
+    }
+
+    private void publish(ManifestBuilder.Made manifest) {
+        awaitDone(targets.put(
+                ObjectNames.manifest(system, label), manifest.body(parts.files()), BackupRun::requirePublished));
+    }
+
+    private BackupResult result(ClusterSource.End end, Footer footer, ClusterGuard.Lacks lacks, Instant began) {
+        FinalCheck check = end.check();
+        return new BackupResult(
+                check.header().on(earlier.parent()),
+                earlier.whyFull(),
+                footer,
+                storedBytes(),
+                findings.badFiles(),
+                findings.badFileCount(),
+                lacks.text(),
+                findings.encryption(check.keys(), detector.plainWithKey()),
+                PlainTables.of(
+                        targets.remaining().get(0).objects(),
+                        check.header(),
+                        footer.files(),
+                        check.keys(),
+                        parts.cpu()),
+                end.warnings(),
+                targets.stillIn(),
+                targets.whyDropped(),
+                Duration.between(began, parts.clock().instant()),
+                end.reading());
     }
 
     /** Notes a link that the backup has skipped, although PostgreSQL's own files are behind it. */
@@ -191,7 +216,7 @@ public final class BackupRun implements AutoCloseable {
     }
 
     /**
-     * Reads ahead what {@link #publish} needs to know of the WAL before this backup.
+     * Reads ahead what {@link ClusterGuard} needs to know of the WAL before this backup.
      *
      * @param listed the last directory of that WAL in the first repository
      */
@@ -214,7 +239,7 @@ public final class BackupRun implements AutoCloseable {
     }
 
     /** Does the work. Where it fails or is cancelled, the repositories hear that this backup does not run any more. */
-    public BackupResult whileAnnounced(Supplier<BackupResult> work) {
+    private BackupResult whileAnnounced(Supplier<BackupResult> work) {
         Disposable heartbeats = Flux.interval(Intents.HEARTBEAT, parts.cpu())
                 .onBackpressureDrop()
                 .transform(inTurn(tick -> intents.heartbeat(), 1))
@@ -242,59 +267,6 @@ public final class BackupRun implements AutoCloseable {
         } catch (DeadlinePassed silent) {
             // Without heartbeats, the intent ends by itself.
         }
-    }
-
-    /**
-     * Makes the manifest and uploads it.
-     *
-     * @param check blocks on files
-     * @param warnings for the report
-     * @param reading how a running server's data was read; null of a stopped directory
-     * @param began when the backup did
-     * @return the backup, which exists from now on
-     */
-    public Mono<BackupResult> publish(
-            FinalCheck check, List<String> warnings, BackupResult.@Nullable Reading reading, Instant began) {
-        return Mono.fromCallable(() -> manifest(check))
-                .subscribeOn(parts.files())
-                .onErrorMap(IOException.class, Spill::failure)
-                .delayUntil(made -> listed.required())
-                .flatMap(made -> lacks(check.header(), made)
-                        .flatMap(lacks -> targets.put(
-                                        ObjectNames.manifest(system, label),
-                                        made.with(lacks.into(made.facts())).body(parts.files()),
-                                        BackupRun::requirePublished)
-                                .then(Mono.fromSupplier(() -> new BackupResult(
-                                        check.header().on(earlier.parent()),
-                                        earlier.whyFull(),
-                                        made.footer(),
-                                        storedBytes(),
-                                        findings.badFiles(),
-                                        findings.badFileCount(),
-                                        lacks.text(),
-                                        findings.encryption(check.keys(), detector.plainWithKey()),
-                                        plainTables(check, made.footer()),
-                                        warnings,
-                                        targets.stillIn(),
-                                        targets.whyDropped(),
-                                        Duration.between(began, parts.clock().instant()),
-                                        reading)))));
-    }
-
-    /** The proof may have to read much WAL, so the intent is renewed first. */
-    private Mono<ClusterGuard.Lacks> lacks(Header header, ManifestBuilder.Made made) {
-        return Mono.fromFuture(baseline)
-                .flatMap(known -> sequential(() -> guard.lacks(
-                        targets.remaining().get(0).objects(),
-                        header,
-                        made.lines(parts.files()),
-                        known,
-                        intents.keep())));
-    }
-
-    private Mono<TdeSummary.Files> plainTables(FinalCheck check, Footer footer) {
-        return PlainTables.of(
-                targets.remaining().get(0).objects(), check.header(), footer.files(), check.keys(), parts.cpu());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup.source;
 
-import static io.tidemark.pipeline.base.control.Await.await;
 import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
@@ -17,6 +16,7 @@ import io.tidemark.pipeline.backup.run.BackedUpCluster;
 import io.tidemark.pipeline.backup.run.BackupRun;
 import io.tidemark.pipeline.backup.run.ClusterGuard;
 import io.tidemark.pipeline.backup.run.ClusterShape;
+import io.tidemark.pipeline.backup.run.ClusterSource;
 import io.tidemark.pipeline.backup.run.EncryptionDetector;
 import io.tidemark.pipeline.backup.run.FileProgress.Pages;
 import io.tidemark.pipeline.backup.run.Piece;
@@ -93,7 +93,7 @@ public final class DirectoryBackup {
                     ConfigurationSearch.ofStopped(source.directory().root(), listed));
             parts.progress().expect(check.plan().bytes() + check.configuration().bytes());
             try (BackupRun run = begin(source, header)) {
-                return run.whileAnnounced(() -> store(run, check, began));
+                return run.take(new Source(run, check, began), began);
             }
         });
     }
@@ -112,23 +112,55 @@ public final class DirectoryBackup {
         return new BackupRun(parts, header.label(), system, node, detector, guard, control.blockSize());
     }
 
-    private BackupResult store(BackupRun run, StoppedFinalCheck check, Instant began) {
-        BackupSource source = check.source();
-        Header header = check.header();
-        SystemIdentifier system = header.cluster().systemIdentifier();
-        run.needFrom(WalSegmentName.of(
-                header.timeline(), header.redo(), header.cluster().segmentSize()));
-        awaitDone(run.begin(
-                BackedUpCluster.of(header),
-                histories(source, system, run.targets()),
-                parts.storeKeyFiles(source.keys(), system, node, run.targets())));
-        awaitDone(run.store(pieces(run, source)
-                .concatWith(Flux.defer(() -> check.configuration().pieces(shape(source), began, run.slots())))));
-        List<String> warnings = Stream.concat(
-                        check.configuration().warnings().stream(), check.plan().warnings().stream())
-                .limit(BackupPlan.MAX_WARNINGS)
-                .toList();
-        return await(run.publish(check, warnings, null, began));
+    private final class Source implements ClusterSource {
+        private final BackupRun run;
+        private final StoppedFinalCheck check;
+        private final Header header;
+        private final Instant began;
+
+        Source(BackupRun run, StoppedFinalCheck check, Instant began) {
+            this.run = run;
+            this.check = check;
+            this.header = check.header();
+            this.began = began;
+        }
+
+        @Override
+        public Optional<WalSegmentName> firstWal() {
+            return Optional.of(WalSegmentName.of(
+                    header.timeline(), header.redo(), header.cluster().segmentSize()));
+        }
+
+        @Override
+        public BackedUpCluster cluster() {
+            return BackedUpCluster.of(header);
+        }
+
+        @Override
+        public Mono<Void> checks() {
+            return histories(check.source(), header.cluster().systemIdentifier(), run.targets());
+        }
+
+        @Override
+        public Mono<Void> keyFiles() {
+            return parts.storeKeyFiles(check.keys(), header.cluster().systemIdentifier(), node, run.targets());
+        }
+
+        @Override
+        public Flux<Piece> pieces() {
+            return files(run, check.source())
+                    .concatWith(
+                            Flux.defer(() -> check.configuration().pieces(shape(check.source()), began, run.slots())));
+        }
+
+        @Override
+        public End end() {
+            List<String> warnings = Stream.concat(
+                            check.configuration().warnings().stream(), check.plan().warnings().stream())
+                    .limit(BackupPlan.MAX_WARNINGS)
+                    .toList();
+            return new End(check, warnings, null);
+        }
     }
 
     /**
@@ -171,7 +203,7 @@ public final class DirectoryBackup {
         }
     }
 
-    private Flux<Piece> pieces(BackupRun run, BackupSource source) {
+    private Flux<Piece> files(BackupRun run, BackupSource source) {
         return Flux.using(
                         () -> new SourceReading(source.directory(), source.walk(this::leftOut), run.slots()),
                         reading -> Flux.<Piece>generate(sink -> {

@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.base.control.Await.awaitDone;
 import static io.tidemark.pipeline.base.control.Await.awaitEach;
 import static io.tidemark.pipeline.base.control.Await.awaitOptional;
 import static io.tidemark.pipeline.base.control.Together.together;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -15,8 +16,10 @@ import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.request.TargetSet;
+import io.tidemark.pipeline.backup.run.BackedUpCluster;
 import io.tidemark.pipeline.backup.run.BackupRun;
 import io.tidemark.pipeline.backup.run.ClusterGuard;
+import io.tidemark.pipeline.backup.run.ClusterSource;
 import io.tidemark.pipeline.backup.run.EarlierLost;
 import io.tidemark.pipeline.backup.run.EncryptionDetector;
 import io.tidemark.pipeline.backup.run.Piece;
@@ -42,26 +45,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/**
- * Backs up a running server. {@link #run} takes these steps:
- *
- * <ol>
- *   <li>Connect to the server, and decide whether Tidemark reads its files or the server sends them ({@link ReadingChoice}).
- *   <li>Check the server's timeline ({@link ServerTimeline}) and store pg_tde's key files ({@link OnlineKeys}), while {@link BackupRun#begin}
- *       chooses the parent.
- *   <li>Read the data directory in pieces, from disk ({@link FilePieces}) or from the connection ({@link StreamedPieces}).
- *   <li>Compress the pieces, collect them in packs, and upload these ({@link BackupRun#store}).
- *   <li>Wait until the server has archived the WAL that was written during the backup ({@link WalArrival}).
- *   <li>Compare what was read with the server's manifest, then upload our own ({@link BackupRun#publish}). Only now the backup exists.
- * </ol>
- *
- * <p>{@link DirectoryBackup} does the same for a server that is stopped.
- */
+/** Backs up a running server: connects to it, and gives it to {@link BackupRun#take} as a {@link ClusterSource}. */
 public final class OnlineBackup {
     private static final Duration TO_CLOSE = Duration.ofSeconds(2);
 
@@ -193,9 +183,8 @@ public final class OnlineBackup {
         try {
             Site found = site.apply(requireArchiving(session.server()));
             BackupResult.Reading way = reading(session, found);
-            try (CurrentBackup backup = new CurrentBackup(
-                    session, found, way, OnlineConfiguration.of(session, found.dataDirectory(), found.listed()))) {
-                return backup.run.whileAnnounced(() -> backup.run(began, admit.apply(session.server())));
+            try (CurrentBackup backup = new CurrentBackup(session, found, way, admit)) {
+                return backup.run.take(backup, began);
             }
         } catch (IOException e) {
             throw Spill.failure(e);
@@ -226,7 +215,7 @@ public final class OnlineBackup {
     }
 
     /** One backup while it runs, with everything that has to be closed after it. */
-    private final class CurrentBackup implements AutoCloseable {
+    private final class CurrentBackup implements ClusterSource, AutoCloseable {
         private final ServerSession session;
         private final OnlineServer server;
         private final Node node;
@@ -239,9 +228,13 @@ public final class OnlineBackup {
         private final ServerPieces pieces;
         private final LastWalOfStandby lastWal;
         private final FoundConfiguration configuration;
+        private final Function<OnlineServer, Mono<Void>> admit;
+        private @Nullable Instant startTime;
 
-        CurrentBackup(ServerSession session, Site site, BackupResult.Reading way, FoundConfiguration configuration) {
-            this.configuration = configuration;
+        CurrentBackup(
+                ServerSession session, Site site, BackupResult.Reading way, Function<OnlineServer, Mono<Void>> admit) {
+            this.configuration = OnlineConfiguration.of(session, site.dataDirectory(), site.listed());
+            this.admit = admit;
             this.session = session;
             this.server = session.server();
             this.node = site.node();
@@ -273,45 +266,60 @@ public final class OnlineBackup {
                     keys.verification());
         }
 
-        BackupResult run(Instant began, Mono<Void> admitted) {
-            // A primary writes a checkpoint for the backup, so no WAL before its present position is needed. A
-            // standby uses its last checkpoint, which may be old.
-            if (server.origin() == BackupOrigin.PRIMARY) {
-                run.needFrom(WalSegmentName.of(server.timeline(), server.position(), server.segmentSize()));
-            }
-            ServerTimeline timeline = new ServerTimeline(session, node, parts.settings(), parts.clock(), parts.cpu());
-            Mono<Void> checks = together(admitted, timeline.requireCurrent(run.targets(), online.timeline()))
-                    .then(Mono.defer(() -> timeline.putHistory(run.targets())))
-                    .then(Mono.defer(keys::look));
-            awaitDone(run.begin(server.currentCluster(), checks, keys.storeIn(run.targets())));
-            OnlineConfiguration.requireKept(parts.settings(), keys, configuration);
-            // The key files must be stored before this time, because `keys audit` compares the two times.
-            Instant startTime = await(session.now());
-            awaitDone(run.store(allPieces(startTime)));
-            awaitDone(keys.after());
-            awaitEach(keys.goneMaps(), map -> reading.torn().forget(map));
-            OnlineFinalCheck check = check(startTime, await(session.now()));
-
-            awaitWal(check.header());
-            BackupResult result = await(run.publish(check, warnings(), summaries.report(way), began));
-            pieces.requireFoundHereToo();
-            return result;
+        /** A primary writes a checkpoint for the backup. A standby uses its last checkpoint, which may be old. */
+        @Override
+        public Optional<WalSegmentName> firstWal() {
+            return server.origin() == BackupOrigin.PRIMARY
+                    ? Optional.of(WalSegmentName.of(server.timeline(), server.position(), server.segmentSize()))
+                    : Optional.empty();
         }
 
-        private Flux<Piece> allPieces(Instant startTime) {
+        @Override
+        public BackedUpCluster cluster() {
+            return server.currentCluster();
+        }
+
+        @Override
+        public Mono<Void> checks() {
+            ServerTimeline timeline = new ServerTimeline(session, node, parts.settings(), parts.clock(), parts.cpu());
+            return together(admit.apply(server), timeline.requireCurrent(run.targets(), online.timeline()))
+                    .then(Mono.defer(() -> timeline.putHistory(run.targets())))
+                    .then(Mono.defer(keys::look));
+        }
+
+        @Override
+        public Mono<Void> keyFiles() {
+            return keys.storeIn(run.targets());
+        }
+
+        @Override
+        public Flux<Piece> pieces() {
+            OnlineConfiguration.requireKept(parts.settings(), keys, configuration);
+            // The key files must be stored before this time, because `keys audit` compares the two times.
+            Instant now = await(session.now());
+            startTime = now;
             return Flux.concat(
                     pieces.pieces(),
                     Flux.defer(() -> lastWal.pieces(reading, run)),
-                    Flux.defer(() -> configuration.pieces(server.shape(), startTime, run.slots())));
+                    Flux.defer(() -> configuration.pieces(server.shape(), now, run.slots())));
         }
 
-        private OnlineFinalCheck check(Instant startTime, Instant stopTime) {
-            return new OnlineFinalCheck(
-                    lastWal.into(OnlineFinalCheck.header(keys, run.label(), node, reading, startTime, stopTime)),
-                    reading,
-                    manifest,
-                    keys.seen(),
-                    configuration.stored() != null);
+        @Override
+        public End end() {
+            awaitDone(keys.after());
+            awaitEach(keys.goneMaps(), map -> reading.torn().forget(map));
+            Header header = lastWal.into(OnlineFinalCheck.header(
+                    keys, run.label(), node, reading, requireNonNull(startTime), await(session.now())));
+            awaitWal(header);
+            return new End(
+                    new OnlineFinalCheck(header, reading, manifest, keys.seen(), configuration.stored() != null),
+                    warnings(),
+                    summaries.report(way));
+        }
+
+        @Override
+        public void published() {
+            pieces.requireFoundHereToo();
         }
 
         /**
