@@ -20,7 +20,7 @@ import io.tidemark.pipeline.postgres.wal.rmgr.XactData;
 import io.tidemark.pipeline.repository.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreSources;
-import io.tidemark.pipeline.restore.plan.Planning;
+import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.run.Execution;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -263,11 +263,11 @@ final class ArchitectureTest {
     void everyRestore_passesItsOneEntry() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(Restore.class, RestoreSources.class, Planning.class, Execution.class)
+                .doNotBelongToAnyOf(Restore.class, RestoreSources.class, Planner.class, Execution.class)
                 .should()
                 .callConstructorWhere(DescribedPredicate.describe(
                         "it plans or carries out a restore",
-                        call -> call.getTargetOwner().isEquivalentTo(Planning.class)
+                        call -> call.getTargetOwner().isEquivalentTo(Planner.class)
                                 || call.getTargetOwner().isEquivalentTo(Execution.class)))
                 .because("Restore has the guards")
                 .check(ALL);

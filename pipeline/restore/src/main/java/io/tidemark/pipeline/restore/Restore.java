@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry to every restore, with its guards. Below it, {@link Planning} makes a plan and {@link Execution} carries it out. The methods block.
+ * The entry to every restore, with its guards. Below it, {@link Planner} makes a plan and {@link Execution} carries it out. The methods block.
  *
  * <p>They fail with {@code RefusedForSafety} if the directory or the target does not allow the restore, with {@code IntegrityFailed} if something
  * is missing or damaged, with {@code KeysFailed} if a key of pg_tde cannot be had, with {@code UsageError}, and with the errors of the repository.
@@ -214,7 +214,7 @@ public final class Restore implements AutoCloseable {
         sources.creation().requireOutside(request.destination().directory());
         RestorePlan plan;
         try {
-            plan = sources.planning()
+            plan = sources.planner()
                     .plan(request.keeping(sources.cluster().excluded()), sources.offers(), sources.systemChoice());
         } catch (RefusedForSafety refused) {
             // A target may be out of reach only because the cluster has moved.
@@ -230,7 +230,7 @@ public final class Restore implements AutoCloseable {
             RestoreSources sources, RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
         List<String> created = sources.creation().create(plan);
         Site site = sources.site();
-        return new Execution(sources.planning(), RangeReading.of(site.configuration()), site.events())
+        return new Execution(sources.planner(), RangeReading.of(site.configuration()), site.events())
                 .run(plan, sources.offers(), progress, anew)
                 .with(SERVER.of(created));
     }

@@ -20,7 +20,7 @@ import io.tidemark.pipeline.repository.catalog.production.SystemLife;
 import io.tidemark.pipeline.repository.catalog.production.SystemLives;
 import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.history.Restorable;
-import io.tidemark.pipeline.restore.plan.Planning;
+import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -50,10 +50,10 @@ public final class RestoreSources implements AutoCloseable {
     private final List<RepositorySettings> repositories;
     private final @Nullable RootExpectation root;
     private final List<Repository> opened = new CopyOnWriteArrayList<>();
-    private final Planning planning;
+    private final Planner planner;
     private final PrincipalKeyCreation creation;
     private final KeptRanges ranges;
-    private @Nullable List<Planning.Offer> offers;
+    private @Nullable List<Planner.Offer> offers;
     private SystemChoice.Stranger stranger = SystemChoice.Stranger.IGNORED;
 
     /**
@@ -85,7 +85,7 @@ public final class RestoreSources implements AutoCloseable {
                                 ? null
                                 : opened.get(0).derivations().rootHex()));
         this.repositories = site.configuration().repositories(repositories);
-        this.planning = new Planning(site.clock(), site.cpu(), site.files(), command, keySources());
+        this.planner = new Planner(site.clock(), site.cpu(), site.files(), command, keySources());
     }
 
     /** Returns the notice if the cluster has left every repository that a plan has opened. */
@@ -139,7 +139,7 @@ public final class RestoreSources implements AutoCloseable {
             return List.of(request.goal().system());
         }
         List<SystemLives> all = new ArrayList<>();
-        for (Planning.Offer offer : offers()) {
+        for (Planner.Offer offer : offers()) {
             try {
                 SystemChoice.Listed listed = SystemChoice.Listed.of(await(offer.opening()));
                 for (Restorable system : listed.systems()) {
@@ -162,8 +162,8 @@ public final class RestoreSources implements AutoCloseable {
                 .toList();
     }
 
-    Planning planning() {
-        return planning;
+    Planner planner() {
+        return planner;
     }
 
     PrincipalKeyCreation creation() {
@@ -184,10 +184,10 @@ public final class RestoreSources implements AutoCloseable {
         }
     }
 
-    List<Planning.Offer> offers() {
+    List<Planner.Offer> offers() {
         if (offers == null) {
             offers = repositories.stream()
-                    .map(settings -> new Planning.Offer(
+                    .map(settings -> new Planner.Offer(
                             settings.name(),
                             settings.requirement(),
                             opening(settings).doOnNext(opened::add).map(RestoreSource::of)))
@@ -198,7 +198,7 @@ public final class RestoreSources implements AutoCloseable {
 
     @Override
     public void close() {
-        planning.close();
+        planner.close();
         opened.forEach(Repository::close);
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * The first half of a plan, which {@code RestorePlanner} makes for each repository: where the restore begins and how far
+ * The first half of a plan, which {@code RecoveryPathSearch} makes for each repository: where the restore begins and how far
  * recovery can go.
  *
  * @param source the repository that the backup is read from

@@ -6,13 +6,11 @@ import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
 import io.tidemark.pipeline.restore.draft.Draft;
-import io.tidemark.pipeline.restore.draft.ReplayedSettings;
-import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.log.LastTransaction;
+import io.tidemark.pipeline.restore.plan.ContentsReader.Contents;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.Note;
@@ -35,7 +33,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,39 +56,6 @@ final class ServerPlan {
         notes.addAll(DATA.of(draft.notes()));
         if (request.destination().standby() == null) {
             notes.addAll(DATA.of(draft.stop().notes()));
-        }
-    }
-
-    /**
-     * What the plan has read from the repository.
-     *
-     * @param configuration the text of the configuration files, in which later ones override earlier ones; null if they cannot
-     *     be read now
-     * @param replayed the settings that the replay of the WAL needs
-     * @param tablespaces the locations of the tablespaces that the replay creates, by OID
-     * @param end the last transaction before the target's time, if no later one is in the archive. PostgreSQL sees only by a
-     *     later transaction that a time was reached, so recovery gets this position as its target. Null if the target stays as
-     *     it is
-     */
-    record Contents(
-            ManifestSurvey survey,
-            ConfigurationPlan config,
-            KeyPlanning.Outcome tde,
-            @Nullable List<String> configuration,
-            DatabaseChoice databases,
-            ReplayedSettings.Found replayed,
-            Map<Long, String> tablespaces,
-            LastTransaction.@Nullable End end) {
-        /** Returns the configuration files, or none if they cannot be read now. */
-        List<String> knownConfiguration() {
-            return configuration == null ? List.of() : configuration;
-        }
-
-        /** Returns the {@code postgresql.auto.conf} that the restore adds to; empty if there is none, or that cannot be read now. */
-        String autoConf() {
-            return configuration != null && config.hasAutoConf(survey)
-                    ? configuration.get(configuration.size() - 1)
-                    : "";
         }
     }
 

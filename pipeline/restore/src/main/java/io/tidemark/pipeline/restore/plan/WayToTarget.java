@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class WayToTarget {
     private final RestoreRequest request;
     private final Draft draft;
-    private final ServerPlan.Contents contents;
+    private final ContentsReader.Contents contents;
     private final @Nullable Lsn fork;
     private final List<ServerSetting> settings = new ArrayList<>();
     private final List<Note> notes = new ArrayList<>();
 
-    WayToTarget(RestoreRequest request, Draft draft, ServerPlan.Contents contents) {
+    WayToTarget(RestoreRequest request, Draft draft, ContentsReader.Contents contents) {
         this.request = request;
         this.draft = draft;
         this.contents = contents;

@@ -24,7 +24,7 @@ import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RestoredKeyFiles;
 import io.tidemark.pipeline.restore.plan.PlannedKeys;
-import io.tidemark.pipeline.restore.plan.Planning;
+import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.plan.ReplayedTablespaces;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.DirectoryCheck;
@@ -50,18 +50,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Carries out one plan, with the files of one repository. One use.
- * <ol>
- * <li>Makes room: renames the old cluster, or removes what an earlier restore or the stopped cluster has left, if the plan says
- * so.
- * <li>Writes a {@link RestoreMarker} into every directory. It says that a restore is not finished here.
- * <li>{@link FileRestorer} writes every file of the backup. {@code pg_control} gets another name for now.
- * <li>Writes the recovery settings, {@code backup_label} and {@code recovery.signal}.
- * <li>Makes the links to tablespaces, and makes every directory durable.
- * <li>For an instant recovery, {@link DeferredFiles} prepares the filling.
- * <li>Gives {@code pg_control} its name, and removes the markers.
- * </ol>
  *
- * <p>PostgreSQL does not start without {@code pg_control}. So nobody can start an interrupted restore and take it for a whole
+ * <p>{@code pg_control} gets its name last, and PostgreSQL does not start without it. So nobody can start an interrupted restore and take it for a whole
  * cluster.
  */
 final class DirectoryRestorer {
@@ -91,10 +81,10 @@ final class DirectoryRestorer {
      *     yet
      */
     DirectoryRestorer(
-            RestorePlan plan, @Nullable Unfinished before, Progress progress, RangeReading reading, Planning planning) {
+            RestorePlan plan, @Nullable Unfinished before, Progress progress, RangeReading reading, Planner planner) {
         this.plan = plan;
-        this.clock = planning.clock();
-        this.files = planning.files();
+        this.clock = planner.clock();
+        this.files = planner.files();
         this.before = before;
         // truncated as in the file, so that a marker that is read again equals this one
         this.marker = new RestoreMarker(
@@ -105,14 +95,14 @@ final class DirectoryRestorer {
         this.directories = new RestoredDirectories(plan, marker);
         this.progress = progress;
         this.reading = reading;
-        this.oldKeys = planning.oldKeys();
-        this.deferred = new DeferredFiles(plan, planning.restoreCommand(), clock);
+        this.oldKeys = planner.oldKeys();
+        this.deferred = new DeferredFiles(plan, planner.restoreCommand(), clock);
         ManifestLine.Header backup = plan.draft().backup();
         ChunkReader chunks = new ChunkReader(
                 new PackReader(plan.source().objects(), new ReadingTurns(reading.parallel())),
                 backup.cluster().systemIdentifier(),
                 plan.survey().packs(),
-                planning.cpu());
+                planner.cpu());
         this.plainFiles = new PlainFiles(
                 backup.cluster().segmentSize(),
                 backup.redo(),
@@ -123,7 +113,7 @@ final class DirectoryRestorer {
                 reading,
                 backup.cluster().blockSize(),
                 plan.source().pageDigests(),
-                planning.cpu(),
+                planner.cpu(),
                 files,
                 progress,
                 plan.storedBytesOfStep());
@@ -135,54 +125,19 @@ final class DirectoryRestorer {
     }
 
     /**
-     * Returns what the user should know after the restore. Fails with {@link SourceLost} if the repository failed; after that
-     * nothing more is written.
+     * A restore. Returns what the user should know after it. Fails with {@link SourceLost} if the repository failed; after that nothing more
+     * is written. The stages of {@code FileRestorer.out} run while {@link BackupFiles} writes.
      */
     List<Note> run() {
-        PlannedKeys planned = plan.keys();
-        if (planned == null) {
-            return carryOut();
-        }
-        try (RestoredKeys made = prepare(planned)) {
-            keys = made;
-            // repeated from the plan, which may be hours old: the user starts the server next
-            remarks.addAll(ROUTINE.of(planned.notes()));
-            if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
-                made.findOnDisk(oldKeys.ofRelations(plan.places().root()));
-            }
-            return carryOut();
-        }
-    }
-
-    private RestoredKeys prepare(PlannedKeys planned) {
+        keys = prepareKeys();
         try {
-            return planned.preparation()
-                    .keys(
-                            new CaptureReader(
-                                    plan.source().objects(),
-                                    plan.draft().system().system()),
-                            planned.found());
-        } catch (StoreException | TidemarkException | CryptoException why) {
-            throw new SourceLost(why);
-        }
-    }
-
-    private List<Note> carryOut() {
-        progress.expect(plan.bytes(), plan.steps());
-        try {
+            findOldKeys();
+            progress.expect(plan.bytes(), plan.steps());
             step(DIRECTORIES, deferred::takeBack);
-            if (before == null) {
-                step(DIRECTORIES, this::makeRoom);
-                if (plan.start() == DirectoryState.OTHER_BACKUP) {
-                    removeOtherRestore();
-                }
-            }
+            moveOldFilesAway();
             step(DIRECTORIES, this::markDirectories);
             step(DIRECTORIES, deferred::begin);
-            if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
-                step("global/pg_control", () -> remarks.addAll(SERVER.of(stopped.giveUp())));
-                removeExtraFiles();
-            }
+            giveUpStoppedCluster();
             step(DIRECTORIES, () -> {
                 directories.makeSubdirectories();
                 plan.old().wal().copyTo(plan.places(), plan.start(), moves, keys);
@@ -201,6 +156,53 @@ final class DirectoryRestorer {
         } catch (SourceLost lost) {
             step("the files", directories::stopWriting);
             throw lost;
+        } finally {
+            if (keys != null) {
+                keys.close();
+            }
+        }
+    }
+
+    private @Nullable RestoredKeys prepareKeys() {
+        PlannedKeys planned = plan.keys();
+        if (planned == null) {
+            return null;
+        }
+        // The plan has these notes too, but it may be hours old, and the user starts the server next.
+        remarks.addAll(ROUTINE.of(planned.notes()));
+        try {
+            return planned.preparation()
+                    .keys(
+                            new CaptureReader(
+                                    plan.source().objects(),
+                                    plan.draft().system().system()),
+                            planned.found());
+        } catch (StoreException | TidemarkException | CryptoException why) {
+            throw new SourceLost(why);
+        }
+    }
+
+    private void findOldKeys() {
+        if (keys != null && plan.start() == DirectoryState.STOPPED_CLUSTER) {
+            keys.findOnDisk(oldKeys.ofRelations(plan.places().root()));
+        }
+    }
+
+    /** Renames the old cluster, or removes what an earlier restore has left, if the plan says so. */
+    private void moveOldFilesAway() {
+        if (before == null) {
+            step(DIRECTORIES, this::makeRoom);
+            if (plan.start() == DirectoryState.OTHER_BACKUP) {
+                removeOtherRestore();
+            }
+        }
+    }
+
+    /** From here on, the cluster that {@code --delta} writes over cannot start any more. */
+    private void giveUpStoppedCluster() {
+        if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
+            step("global/pg_control", () -> remarks.addAll(SERVER.of(stopped.giveUp())));
+            removeExtraFiles();
         }
     }
 

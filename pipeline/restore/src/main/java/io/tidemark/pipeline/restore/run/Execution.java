@@ -10,7 +10,7 @@ import io.tidemark.pipeline.base.failure.TidemarkException;
 import io.tidemark.pipeline.restore.draft.DraftComparison;
 import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.files.RangeReading;
-import io.tidemark.pipeline.restore.plan.Planning;
+import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.SourceLost;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
 /** Carries out a plan. {@link DirectoryRestorer} writes the directories from one repository, and another one takes over if that fails. */
-public record Execution(Planning planning, RangeReading reading, EventLog events) {
+public record Execution(Planner planner, RangeReading reading, EventLog events) {
     /**
      * Carries out a plan, and returns when all files are durable. A restore that was interrupted leaves a marker in the directory, and PostgreSQL does not
      * start there; the same restore, run again, completes it. After an interrupt nothing more is written.
@@ -34,25 +34,25 @@ public record Execution(Planning planning, RangeReading reading, EventLog events
      * @param offers the repositories that may take over
      * @param anew is called with each plan that takes over, before it is carried out
      */
-    public Restored run(RestorePlan plan, List<Planning.Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
+    public Restored run(RestorePlan plan, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
         try {
             return withFailover(plan, offers, new ContinuedProgress(progress), anew);
         } catch (TidemarkException failure) {
-            List<Planning.Offer> all = without(plan, offers);
-            all.add(0, new Planning.Offer(plan.source().name(), Mono.just(plan.source())));
-            throw planning.withOtherBackup(failure, plan.request().withBackup(plan.backup()), all);
+            List<Planner.Offer> all = without(plan, offers);
+            all.add(0, new Planner.Offer(plan.source().name(), Mono.just(plan.source())));
+            throw planner.withOtherBackup(failure, plan.request().withBackup(plan.backup()), all);
         }
     }
 
     private Restored withFailover(
-            RestorePlan first, List<Planning.Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
+            RestorePlan first, List<Planner.Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
         List<RuntimeException> failures = new ArrayList<>();
         List<Note> remarks = new ArrayList<>();
         RestorePlan plan = first;
-        List<Planning.Offer> others = offers;
+        List<Planner.Offer> others = offers;
         Unfinished before = null;
         while (true) {
-            DirectoryRestorer restorer = new DirectoryRestorer(plan, before, progress, reading, planning);
+            DirectoryRestorer restorer = new DirectoryRestorer(plan, before, progress, reading, planner);
             try {
                 remarks.addAll(restorer.run());
                 return new Restored(plan, remarks);
@@ -61,7 +61,7 @@ public record Execution(Planning planning, RangeReading reading, EventLog events
                 others = without(plan, others);
                 before = restorer.unfinished();
                 RestorePlan next = takeOver(plan, lost.why(), others, before, failures)
-                        .orElseThrow(() -> Planning.firstOf(failures));
+                        .orElseThrow(() -> Planner.firstOf(failures));
                 String through = next.through().orElse("none of the archive");
                 events.report(Event.of(RestoreEvent.TAKEN_OVER)
                         .with("repository", next.source().name())
@@ -82,7 +82,7 @@ public record Execution(Planning planning, RangeReading reading, EventLog events
     private Optional<RestorePlan> takeOver(
             RestorePlan lost,
             Throwable why,
-            List<Planning.Offer> others,
+            List<Planner.Offer> others,
             Unfinished before,
             List<RuntimeException> failures) {
         if (others.isEmpty()) {
@@ -92,7 +92,7 @@ public record Execution(Planning planning, RangeReading reading, EventLog events
                 .with("repository", lost.source().name())
                 .with("why", String.valueOf(why.getMessage())));
         try {
-            RestorePlan next = planning.plan(
+            RestorePlan next = planner.plan(
                     lost.request().withSystem(lost.draft().system().system()),
                     others,
                     new SystemChoice(),
@@ -109,8 +109,8 @@ public record Execution(Planning planning, RangeReading reading, EventLog events
         }
     }
 
-    private static List<Planning.Offer> without(RestorePlan plan, List<Planning.Offer> offers) {
-        List<Planning.Offer> others = new ArrayList<>(offers);
+    private static List<Planner.Offer> without(RestorePlan plan, List<Planner.Offer> offers) {
+        List<Planner.Offer> others = new ArrayList<>(offers);
         others.removeIf(offer -> offer.repository().equals(plan.source().name()));
         return others;
     }

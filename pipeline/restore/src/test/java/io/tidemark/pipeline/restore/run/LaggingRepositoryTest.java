@@ -10,7 +10,7 @@ import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.repository.catalog.testing.Backups;
 import io.tidemark.pipeline.repository.catalog.testing.TestBackup;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
-import io.tidemark.pipeline.restore.plan.Planning;
+import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -85,20 +85,20 @@ final class LaggingRepositoryTest {
 
     @Test
     void optionalRepository_isNotTakenForComplete_whileTheRequiredOneIsAway() {
-        Planning.Offer away = new Planning.Offer("paris", Mono.error(new StoreUnavailable("no route", null)));
-        Planning.Offer optional =
-                new Planning.Offer("oslo", Requirement.OPTIONAL, Mono.just(Sources.of(oslo, "oslo", oslo.store())));
+        Planner.Offer away = new Planner.Offer("paris", Mono.error(new StoreUnavailable("no route", null)));
+        Planner.Offer optional =
+                new Planner.Offer("oslo", Requirement.OPTIONAL, Mono.just(Sources.of(oslo, "oslo", oslo.store())));
         RestoreRequest latest = RestoreRequest.latest(scratch.resolve("data"));
 
-        assertThatThrownBy(() -> Running.restore().planning().plan(latest, List.of(away, optional)))
+        assertThatThrownBy(() -> Running.restore().planner().plan(latest, List.of(away, optional)))
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("may not have the last commits")
                 .hasMessageContaining("no route");
-        assertThat(Running.restore().planning().plan(latest, List.of(optional)))
+        assertThat(Running.restore().planner().plan(latest, List.of(optional)))
                 .as("as with --repository oslo")
                 .isNotNull();
         assertThat(Running.restore()
-                        .planning()
+                        .planner()
                         .plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional)))
                 .isNotNull();
     }

@@ -5,7 +5,7 @@ import io.tidemark.pipeline.base.event.Progress;
 import io.tidemark.pipeline.keys.tde.PrincipalKeys;
 import io.tidemark.pipeline.repository.catalog.testing.TestRepository;
 import io.tidemark.pipeline.restore.files.RangeReading;
-import io.tidemark.pipeline.restore.plan.Planning;
+import io.tidemark.pipeline.restore.plan.Planner;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -54,7 +54,7 @@ public final class Running {
 
     static Execution restore(RangeReading reading, EventLog events, KeySources keys) {
         return new Execution(
-                new Planning(
+                new Planner(
                         CLOCK,
                         Schedulers.immediate(),
                         Schedulers.immediate(),
@@ -69,12 +69,12 @@ public final class Running {
     }
 
     public static RestorePlan plan(RestoreRequest request, RestoreSource... sources) {
-        return restore().planning().plan(request, offers(sources));
+        return restore().planner().plan(request, offers(sources));
     }
 
-    static List<Planning.Offer> offers(RestoreSource... sources) {
+    static List<Planner.Offer> offers(RestoreSource... sources) {
         return Stream.of(sources)
-                .map(source -> new Planning.Offer(source.name(), Mono.just(source)))
+                .map(source -> new Planner.Offer(source.name(), Mono.just(source)))
                 .toList();
     }
 
@@ -82,11 +82,11 @@ public final class Running {
         run(plan, List.of());
     }
 
-    public static Restored run(RestorePlan plan, List<Planning.Offer> offers) {
+    public static Restored run(RestorePlan plan, List<Planner.Offer> offers) {
         return run(plan, offers, EventLog.silent());
     }
 
-    public static Restored run(RestorePlan plan, List<Planning.Offer> offers, EventLog events) {
+    public static Restored run(RestorePlan plan, List<Planner.Offer> offers, EventLog events) {
         return restore(events).run(plan, offers, Progress.silent(), anew -> {});
     }
 }

@@ -91,7 +91,7 @@ public final class TdeBench implements AutoCloseable {
     }
 
     public RestorePlan plan(KeySources sources, RestoreRequest request) {
-        return requireNonNull(restore(sources).planning().plan(request, Running.offers(Sources.of(repository))));
+        return requireNonNull(restore(sources).planner().plan(request, Running.offers(Sources.of(repository))));
     }
 
     static Restored run(RestorePlan plan, KeySources sources) {

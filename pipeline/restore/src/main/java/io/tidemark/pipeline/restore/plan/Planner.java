@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.base.control.Await.await;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.base.config.Requirement;
 import io.tidemark.pipeline.base.failure.FailureKind;
@@ -13,7 +14,7 @@ import io.tidemark.pipeline.repository.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.repository.catalog.text.TargetTime;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.DraftComparison;
-import io.tidemark.pipeline.restore.draft.RestorePlanner;
+import io.tidemark.pipeline.restore.draft.RecoveryPathSearch;
 import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.history.Restorable;
@@ -25,6 +26,8 @@ import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.restore.unarchived.OldKeys;
 import io.tidemark.sinks.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -39,22 +42,13 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Plans a restore. It looks at everything and writes nothing.
- *
- * <ol>
- * <li>{@link SystemChoice} chooses the system, if the cluster has had several.
- * <li>{@link RestorePlanner} makes a draft for each repository: which backup to begin with, along which timelines recovery
- * goes, and how far the archived WAL reaches.
- * <li>The draft that reaches furthest is chosen. A repository that does not know the newest timeline comes last.
- * <li>{@link PlanCompletion} completes this draft: it reads the backup's manifest, looks at the directories on this host, and
- * decides how the restored server is configured. If that fails, the next draft is tried.
- * <li>The result is a {@link RestorePlan}, which the user reads before anything is written.
- * </ol>
+ * Plans a restore. It looks at everything and writes nothing. {@link RecoveryPathSearch} finds a draft in each repository. For the one that reaches
+ * furthest, {@link ContentsReader} reads the repository and {@link DestinationSurvey} looks at this host. If that fails, the next draft is tried.
  *
  * @param keys where the keys come from, for clusters that pg_tde encrypts
  * @param oldKeys those of the cluster that is replaced
  */
-public record Planning(
+public record Planner(
         Clock clock,
         Scheduler cpu,
         Scheduler files,
@@ -62,7 +56,7 @@ public record Planning(
         KeySources keys,
         OldKeys oldKeys)
         implements AutoCloseable {
-    public Planning(Clock clock, Scheduler cpu, Scheduler files, RestoreCommandLine restoreCommand, KeySources keys) {
+    public Planner(Clock clock, Scheduler cpu, Scheduler files, RestoreCommandLine restoreCommand, KeySources keys) {
         this(clock, cpu, files, restoreCommand, keys, new OldKeys(keys.origins(), files));
     }
 
@@ -140,10 +134,12 @@ public record Planning(
             List<Draft> drafts =
                     systems.drafts(request, listed, (ofSystem, why) -> drafts(ofSystem, offers, listed, why), failures);
             int withoutDraft = failures.size();
-            PlanCompletion completion =
-                    new PlanCompletion(systems.pinned(request), restoreCommand, before, keysOf(request), clock, cpu);
+            RestoreRequest pinned = systems.pinned(request);
+            ContentsReader reader = new ContentsReader(pinned, keysOf(request), clock, cpu);
+            DestinationSurvey destination = new DestinationSurvey(pinned, restoreCommand, before, clock);
             for (Draft draft : drafts) {
-                Optional<RestorePlan> plan = attempt(() -> completion.complete(draft, drafts, failures), failures);
+                Optional<RestorePlan> plan = attempt(
+                        () -> complete(draft, withSameWal(draft, drafts), reader, destination, failures), failures);
                 if (plan.isPresent()) {
                     if (failures.size() > withoutDraft) {
                         DraftComparison.requireAsFar(request.goal(), draft, drafts.get(0), failures.get(withoutDraft));
@@ -179,7 +175,7 @@ public record Planning(
             int place = Math.max(
                     0, Math.min(failures.size(), order.indexOf(one.source().name()) - drafts.size()));
             attempt(
-                            () -> new RestorePlanner(
+                            () -> new RecoveryPathSearch(
                                             one.source(),
                                             one.systems(),
                                             request,
@@ -207,6 +203,35 @@ public record Planning(
             DraftComparison.requireComplete(request.goal(), drafts.get(0), failures.get(0));
         }
         return drafts;
+    }
+
+    private static RestorePlan complete(
+            Draft draft,
+            List<Draft> asked,
+            ContentsReader reader,
+            DestinationSurvey destination,
+            List<RuntimeException> failures) {
+        List<String> repositories =
+                asked.stream().map(one -> one.source().name()).distinct().toList();
+        try {
+            return destination.plan(draft, reader.read(draft, asked), repositories, failures);
+        } catch (IOException e) {
+            throw destination.cannotLook(e);
+        } catch (UncheckedIOException e) {
+            throw destination.cannotLook(requireNonNull(e.getCause()));
+        }
+    }
+
+    /**
+     * Returns the drafts of the repositories that have all WAL of the plan. If recovery asked another repository for a segment
+     * that it does not have, archive-get would report an error, and recovery would stop.
+     */
+    private static List<Draft> withSameWal(Draft best, List<Draft> all) {
+        return all.stream()
+                .filter(one -> one.path().equals(best.path())
+                        && !one.end().isBefore(best.end())
+                        && one.branch().chosen().equals(best.branch().chosen()))
+                .toList();
     }
 
     private KeySources keysOf(RestoreRequest request) {

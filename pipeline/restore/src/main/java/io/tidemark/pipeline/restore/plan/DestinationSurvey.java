@@ -1,10 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.pipeline.base.control.Await.await;
-import static io.tidemark.pipeline.base.control.Await.sequential;
 import static io.tidemark.pipeline.restore.request.Note.Kind.DATA;
 import static io.tidemark.pipeline.restore.request.Note.Kind.SERVER;
-import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -15,24 +12,19 @@ import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.repository.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.repository.catalog.manifest.FilePath;
 import io.tidemark.pipeline.repository.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.repository.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.directory.InterruptedRestore;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.TablespaceMap;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
-import io.tidemark.pipeline.restore.draft.DamageDetour;
-import io.tidemark.pipeline.restore.draft.DamagedRecord;
 import io.tidemark.pipeline.restore.draft.Draft;
-import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.holes.Holes;
-import io.tidemark.pipeline.restore.log.LastTransaction;
-import io.tidemark.pipeline.restore.plan.ServerPlan.Contents;
+import io.tidemark.pipeline.restore.plan.ContentsReader.Contents;
 import io.tidemark.pipeline.restore.replace.DirectoryCheck;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
@@ -42,152 +34,36 @@ import io.tidemark.pipeline.restore.request.Note;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
-import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 
 /**
- * Makes the second half of a plan, for the repository whose draft was chosen. It reads the backup's manifest, looks at the
- * directories on this host, and decides how the restored server is configured. Nothing is written.
- * <ol>
- * <li>{@link ManifestSurvey} reads the manifest, and {@link PackCheck} checks that the repository has all packs of the backup.
- * <li>{@link KeyPlanning} gets the keys once, if pg_tde encrypts the cluster.
- * <li>{@link SmallFiles} reads the configuration, and {@link ReplayedSettings} finds the settings that the replay of the WAL
- * needs, and damaged records on the way to the target.
- * <li>{@link OldWalCheck} reads the WAL that only the old cluster has, if the restore replaces one.
- * <li>{@link PlacesPlanner} decides where tablespaces go, and {@link DirectoryCheck} checks that the restore may write into all
- * directories. Then the free space is compared with the size of the backup.
- * <li>{@link ServerPlan} collects the settings of the restored server, and the notes for the user.
- * </ol>
+ * Decides how a backup goes onto this host: where its directories lie, what becomes of a cluster that is there, and how the restored server is
+ * configured. Refuses if something is in the way, or if there is no room. Writes nothing.
+ *
+ * @param before the marker that this restore has already written with the plan of a repository that failed; null if nothing is written yet
  */
-final class PlanCompletion {
-    private final RestoreRequest request;
-    private final RestoreCommandLine restoreCommand;
-    private final @Nullable RestoreMarker before;
-    private final KeySources keys;
-    private final Clock clock;
-    private final Scheduler cpu;
-
+record DestinationSurvey(
+        RestoreRequest request,
+        RestoreCommandLine restoreCommand,
+        @Nullable RestoreMarker before,
+        Clock clock) {
     /**
-     * @param before the marker that this restore has already written with the plan of a repository that failed; null if nothing is written
-     *     yet
-     */
-    PlanCompletion(
-            RestoreRequest request,
-            RestoreCommandLine restoreCommand,
-            @Nullable RestoreMarker before,
-            KeySources keys,
-            Clock clock,
-            Scheduler cpu) {
-        this.request = request;
-        this.restoreCommand = restoreCommand;
-        this.before = before;
-        this.keys = keys;
-        this.clock = clock;
-        this.cpu = cpu;
-    }
-
-    /**
-     * Completes the draft of one repository.
-     *
-     * @param all the drafts of all repositories. Recovery asks those that have the same WAL
+     * @param repositories that recovery will ask for WAL
      * @param failures why other repositories gave no draft; the plan says it to the user
      */
-    RestorePlan complete(Draft draft, List<Draft> all, List<? extends Throwable> failures) {
-        new DamageDetour(request.goal(), draft).requireWholeCluster(request.command());
-        ManifestSurvey survey = draft.verdict().missing().isEmpty()
-                ? ManifestSurvey.of(draft.manifest())
-                : ManifestSurvey.ofIncomplete(draft.manifest());
-        if (!draft.backup().equals(survey.header())) {
-            throw new IntegrityFailed("manifest of backup " + draft.backup().label() + " changed while it was read");
-        }
-        PackCheck.run(
-                draft.source().objects(),
-                draft.source().store().location(),
-                draft.system().system(),
-                survey.packs().values());
-        List<Draft> asked = withSameWal(draft, all);
-        try {
-            Contents contents = contents(draft, survey);
-            new DamageDetour(request.goal(), draft).requireSoundWal(asked);
-            boolean toEnd = request.goal().target().kind() == RecoveryTarget.Kind.LATEST || contents.end() != null;
-            KeptWal wal = new OldWalCheck(request, draft)
-                    .run(survey, toEnd ? OldWalCheck.End.OF_WAL : OldWalCheck.End.AT_RECORD);
-            return plan(
-                    draft,
-                    contents,
-                    wal,
-                    asked.stream().map(one -> one.source().name()).distinct().toList(),
-                    failures);
-        } catch (IOException e) {
-            throw cannotLook(e);
-        } catch (UncheckedIOException e) {
-            throw cannotLook(requireNonNull(e.getCause()));
-        }
-    }
-
-    private RefusedForSafety cannotLook(IOException why) {
-        return new RefusedForSafety(
-                "cannot look at '" + request.destination().directory() + "': " + SystemWords.of(why), why);
-    }
-
-    private Contents contents(Draft draft, ManifestSurvey survey) throws IOException {
-        SmallFiles small = new SmallFiles(draft, survey, cpu);
-        ConfigurationPlan config = small.planConfiguration(
-                request.destination(),
-                TargetDirectory.resolved(request.destination().directory()));
-        ReplayedSettings settings = new ReplayedSettings(draft);
-        ReplayedSettings.Found replayed = settings.find(small.control());
-        KeyPlanning.Outcome tde = new KeyPlanning(request, draft, survey, small, keys, clock).plan(settings);
-        LastTransaction last = new LastTransaction(draft.log(), draft.backup(), draft.walEnd());
-        // If the configuration cannot be read now, the restore reads all files from another repository, or fails
-        // itself.
-        var read = await(Mono.zip(
-                small.configuration()
-                        .onErrorComplete(Unreadable::isFromRepository)
-                        .singleOptional(),
-                sequential(() -> small.databases(request.goal().databases())),
-                sequential(() -> last.replacementFor(request.goal()))));
-        if (replayed.damage() != null) {
-            new DamagedRecord(draft, replayed.damage()).requireTarget(request.goal());
-        }
-        return new Contents(
-                survey,
-                config,
-                tde,
-                read.getT1().orElse(null),
-                read.getT2(),
-                replayed,
-                settings.createdTablespaces(),
-                read.getT3().orElse(null));
-    }
-
-    /**
-     * Returns the drafts of the repositories that have all WAL of the plan. If recovery asked another repository for a segment
-     * that it does not have, archive-get would report an error, and recovery would stop.
-     */
-    private static List<Draft> withSameWal(Draft best, List<Draft> all) {
-        return all.stream()
-                .filter(one -> one.path().equals(best.path())
-                        && !one.end().isBefore(best.end())
-                        && one.branch().chosen().equals(best.branch().chosen()))
-                .toList();
-    }
-
-    /** Looks at the directories on this host and puts the plan together. Blocks. */
-    private RestorePlan plan(
-            Draft draft, Contents contents, KeptWal wal, List<String> repositories, List<? extends Throwable> failures)
+    RestorePlan plan(Draft draft, Contents contents, List<String> repositories, List<? extends Throwable> failures)
             throws IOException {
         ManifestSurvey survey = contents.survey();
+        boolean toEnd = request.goal().target().kind() == RecoveryTarget.Kind.LATEST || contents.end() != null;
+        KeptWal wal =
+                new OldWalCheck(request, draft).run(survey, toEnd ? OldWalCheck.End.OF_WAL : OldWalCheck.End.AT_RECORD);
         requireOwnWal(draft, survey);
         Path root = TargetDirectory.resolved(request.destination().directory());
 
@@ -320,5 +196,10 @@ final class PlanCompletion {
         } catch (IOException e) {
             throw new RefusedForSafety("cannot see how much space '" + existing + "' has: " + e.getMessage(), e);
         }
+    }
+
+    RefusedForSafety cannotLook(IOException why) {
+        return new RefusedForSafety(
+                "cannot look at '" + request.destination().directory() + "': " + SystemWords.of(why), why);
     }
 }

@@ -55,20 +55,20 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Makes the first half of a plan for one repository: which backup the restore begins with, along which timelines recovery goes,
+ * Finds the draft of one repository: which backup the restore begins with, along which timelines recovery goes,
  * and how far the archived WAL reaches. One use.
  * <ol>
  * <li>{@link ClusterReader} reads which backups and timelines the repository has.
  * <li>{@link WalSurvey} adds the WAL that only the old cluster has, if the restore replaces one.
  * <li>{@link TargetChoice} chooses the timeline that holds the target, and the newest backup before the target.
  * <li>{@link BranchChoice} chooses between several contents of the same WAL segment, if the repository has such segments.
- * <li>{@link TargetSearch} finds the position of a transaction or a restore point in the WAL, if the target is one. The planner
+ * <li>{@link TargetSearch} finds the position of a transaction or a restore point in the WAL, if the target is one. The search
  * then goes back to step 3, with this position as the target.
  * <li>{@link WalProof} checks that all WAL up to the target is there.
  * <li>{@link StopSearch} finds the record at which recovery stops, so that this is not inside a DROP DATABASE.
  * </ol>
  */
-public final class RestorePlanner {
+public final class RecoveryPathSearch {
     private final RestoreSource source;
     private final Restorable system;
     private final RecoveryGoal goal;
@@ -86,7 +86,7 @@ public final class RestorePlanner {
      *     internal keys
      * @param elsewhere returns what the other repositories say about abandoned timelines and branches
      */
-    public RestorePlanner(
+    public RecoveryPathSearch(
             RestoreSource source,
             List<Restorable> systems,
             RestoreRequest request,
