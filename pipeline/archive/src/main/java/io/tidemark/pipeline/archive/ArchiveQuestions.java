@@ -47,22 +47,22 @@ record ArchiveQuestions(
                 .map(list -> combined(request, list));
     }
 
-    /** Emits the answer of one repository. If it has only the beginning of the segment, {@code unfinished} learns of that. */
+    /**
+     * Emits the answer of one repository.
+     *
+     * @param steps search the repository, unless it is still open and has the segment under its own name
+     */
     Mono<Answer> ask(
             ConfiguredRepository repository,
             FetchRequest request,
             Function<FoundFile, Mono<Void>> target,
-            UnfinishedSegment unfinished,
-            AbsenceProof.Signs signs) {
+            Function<RepositorySearch, Mono<Answer>> steps) {
         // Only a repository that was opened anew may say that a file is absent.
         return orDoubt(
                 repository,
                 repository
                         .ifKept(opened -> search(opened, request, target).deliverIfOrdinary())
-                        .switchIfEmpty(repository.use(opened -> {
-                            RepositorySearch search = search(opened, request, target);
-                            return search.run(signs, beginning -> unfinished.offer(repository, beginning));
-                        })));
+                        .switchIfEmpty(repository.use(opened -> steps.apply(search(opened, request, target)))));
     }
 
     /** Turns a failure, and the end of the deadline, into a doubt. */

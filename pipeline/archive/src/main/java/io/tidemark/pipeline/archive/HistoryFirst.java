@@ -26,13 +26,14 @@ record HistoryFirst(SystemIdentifier system, TimeMarks agreed, Scheduler files, 
      */
     record Own(PreparedFile file, String text) {}
 
-    /** Stores the history file if the repository lacks it, and then the file: under its name, or as conflicting WAL. */
-    Mono<Void> store(Repository repository, PreparedFile file) {
-        RepositoryPush push = new RepositoryPush(repository, system, file, events);
+    /** Stores the history file if the repository lacks it. Emits the file if it may be stored under its name; otherwise keeps it as conflicting WAL. */
+    Mono<PreparedFile> before(Repository repository, PreparedFile file) {
         Own own = file.history();
         return own == null
-                ? push.run()
-                : hasNamesake(repository, own).flatMap(other -> other ? keepBeside(repository, file, own) : push.run());
+                ? Mono.just(file)
+                : hasNamesake(repository, own)
+                        .flatMap(other ->
+                                other ? keepBeside(repository, file, own).then(Mono.empty()) : Mono.just(file));
     }
 
     /** The file names its history, because its records may happen to continue those of the other timeline. */

@@ -6,7 +6,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.DatabaseState;
-import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.Repository;
 import io.tidemark.pipeline.repository.catalog.segments.StoredHistory;
@@ -48,18 +47,11 @@ final class LeftTimeline {
      */
     static LeftTimeline of(Origin origin, LocalHistories local, TimelineHistory own, Scheduler files) {
         Lsn left = origin.control()
-                .map(LeftTimeline::timeline)
-                .filter(now -> now.compareTo(own.timeline()) > 0)
-                .flatMap(local::sound)
+                .map(control -> local.current(origin, null))
                 .filter(history -> history.descendsFrom(own))
                 .flatMap(history -> history.endOf(own.timeline()))
                 .orElse(null);
         return new LeftTimeline(origin, local, own, left, files);
-    }
-
-    /** Right after a promotion, the last checkpoint is still one of the earlier timeline. */
-    private static TimelineId timeline(PgControl control) {
-        return TimelineId.of(Math.max(control.timeline().number(), control.minRecoveryTimeline()));
     }
 
     /**
@@ -88,12 +80,11 @@ final class LeftTimeline {
     private boolean isWrittenHere() {
         return origin.control()
                 .filter(control -> control.state() == DatabaseState.IN_PRODUCTION)
-                .filter(control -> timeline(control).compareTo(own.timeline()) <= 0)
+                .filter(control -> local.current(origin, null).timeline().compareTo(own.timeline()) <= 0)
                 .isPresent();
     }
 
     private Flux<TimelineHistory> histories(Repository repository) {
-
         return Flux.fromIterable(local.after(own.timeline()))
                 .concatWith(Flux.range(1, MOST_ASKED)
                         .transform(inTurn(

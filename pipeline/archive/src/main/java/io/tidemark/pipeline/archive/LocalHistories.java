@@ -1,10 +1,14 @@
 package io.tidemark.pipeline.archive;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.base.failure.IntegrityFailed;
 import io.tidemark.pipeline.base.failure.PostgresFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.file.WholeFile;
+import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.postgres.wal.WalFileName;
 import java.io.IOException;
@@ -16,8 +20,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the timeline histories in a server's {@code pg_wal}. Blocks. */
+/** Reads the timeline histories in a server's {@code pg_wal}, and knows which of them the server is on. Blocks. */
 final class LocalHistories {
     private final Path directory;
 
@@ -32,6 +39,33 @@ final class LocalHistories {
     /** @param file that PostgreSQL offers; the histories lie in the same directory */
     static LocalHistories beside(Path file) {
         return new LocalHistories(file.resolveSibling("."));
+    }
+
+    /**
+     * Returns the history of the timeline that the server is on, without ancestors if its file is missing or damaged. A primary's control file
+     * names that timeline. During a recovery it can name an earlier one for minutes, but the server has a segment of the one that it replays.
+     *
+     * @param replayed where replay is; null if that is not known, and then the first segment of a timeline counts
+     */
+    TimelineHistory current(Origin origin, @Nullable Lsn replayed) {
+        PgControl control = origin.control().orElse(null);
+        TimelineId timeline = control == null ? TimelineId.FIRST : control.latestTimeline();
+        if (control == null || control.state().isInArchiveRecovery() || origin.isStandby()) {
+            WalSegmentSize size = origin.segmentSize();
+            timeline = after(timeline).stream()
+                    .flatMap(history -> replayed == null
+                            ? history.firstSegment(size).stream()
+                            : Stream.of(WalSegmentName.of(history.ownerOf(replayed.plus(-1)), replayed.plus(-1), size)))
+                    .filter(segment -> Files.isRegularFile(directory.resolve(segment.toString())))
+                    .map(WalSegmentName::timeline)
+                    .reduce(timeline, BinaryOperator.maxBy(TimelineId::compareTo));
+        }
+        return orNone(timeline);
+    }
+
+    /** Returns the history of a timeline, without ancestors if its file is missing or damaged. */
+    TimelineHistory orNone(TimelineId timeline) {
+        return sound(timeline).orElse(TimelineHistory.none(timeline));
     }
 
     /** Returns the history of a timeline. If the file is missing, any earlier timeline may be its ancestor. */

@@ -37,9 +37,9 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Looks for one file in one repository, and has it delivered. {@link WalFileReader} knows its forms. If the file is
- * not found, {@link AbsenceProof} decides whether it is absent.
+ * not found, {@link AbsenceProof} decides whether it is absent. For one search.
  */
-final class RepositorySearch implements WalFileReader.Receiver {
+final class RepositorySearch {
 
     /** Limit for objects that belong to one file. Normally there are one or two. */
     private static final int MAX_FORMS = 1000;
@@ -52,11 +52,13 @@ final class RepositorySearch implements WalFileReader.Receiver {
     private final Scheduler files;
     private final EventLog events;
 
-    /** What the streamed pieces hold of the segment; null until they were listed. */
-    private volatile StreamedSegments.@Nullable Cover streamed;
+    private final WalFileReader reader;
 
-    /** The other objects with the file's name; none until they were listed. */
-    private volatile List<ObjectName> others = List.of();
+    /** What the streamed pieces hold of the segment. The search and the proof of absence go by the same listing. */
+    private final Mono<StreamedSegments.Cover> streamed;
+
+    /** The other objects with the file's name, which are listed once too. */
+    private final Mono<List<ObjectName>> others;
 
     /**
      * @param decrypting its objects, with keys for the segments that pg_tde still encrypts
@@ -77,29 +79,66 @@ final class RepositorySearch implements WalFileReader.Receiver {
         this.delivery = delivery;
         this.decrypting = decrypting;
         this.events = events;
+        // Only a branch is chosen by its digest.
+        WalFileReader.Proof proof =
+                request.rules().branch().isNone() ? WalFileReader.Proof.SEAL : WalFileReader.Proof.DIGEST;
+        this.reader = new WalFileReader(
+                decrypting, origin.system(), origin.segmentSize(), request.file(), proof, this::deliver, facts -> {});
+        this.streamed = once(() -> new StreamedSegments(repository.objects(), origin.system())
+                .cover(request.file().segment().orElseThrow(), origin.segmentSize()));
+        this.others = once(() -> reader.others(normalName()));
+    }
+
+    /** Unlike {@code cache()}, this passes a cancellation on to the store. */
+    private static <T> Mono<T> once(Supplier<Mono<T>> listing) {
+        return Mono.defer(listing).cacheInvalidateIf(result -> false);
+    }
+
+    /** Empty if the file was not found; it may still exist. Fails if the repository cannot be read, or if the file is damaged there. */
+    Mono<Answer> deliverIfFound() {
+        if (request.file() instanceof WalFileName.Partial) {
+            return answer(reader.readPartial());
+        }
+        ObjectName normal = normalName();
+        if (request.file() instanceof WalFileName.Segment segment
+                && request.rules().branch().endsBefore(segment.name())) {
+            // A file of this name belongs to a branch that the restore did not choose.
+            return Mono.just(new Answer.Absent());
+        }
+        Optional<String> chosen =
+                request.rules().branch().sha256Of(request.file().toString());
+        if (chosen.isPresent()) {
+            return deliverOfBranch(normal, chosen.get());
+        }
+        // A push or a conversion may store the file while its other forms are looked for.
+        return answer(reader.read(normal, others, why -> wholePieces()))
+                .switchIfEmpty(Mono.defer(() -> answer(reader.readExactly(normal))));
     }
 
     /**
-     * Returns whether the file was found, is absent, or is missing although later files are there. Fails if the repository
-     * cannot be read, or if the file is damaged there.
+     * Emits whether a file that {@link #deliverIfFound} has not found is absent, or is missing although later files are there.
      *
-     * @param unfinished gets each beginning of the segment, if the repository has nothing else of it
+     * @param unfinished gets each beginning of the segment that the repository has
      */
-    Mono<Answer> run(AbsenceProof.Signs signs, Consumer<Beginning> unfinished) {
-        return deliverIfFound()
-                .switchIfEmpty(Mono.defer(
-                        () -> new AbsenceProof(repository, origin.system(), origin.segmentSize(), request, streamed)
-                                .run(signs)))
+    Mono<Answer> proveAbsence(AbsenceProof.Signs signs, Consumer<Beginning> unfinished) {
+        if (request.file() instanceof WalFileName.Segment) {
+            return streamed.flatMap(cover -> proof(cover)
+                    .run(signs)
+                    .delayUntil(answer -> beginnings(cover, answer).doOnNext(unfinished)));
+        }
+        return Mono.defer(() -> proof(null).run(signs))
                 .flatMap(answer -> answer instanceof Answer.InDoubt
                         ? deliverInherited().defaultIfEmpty(answer)
-                        : Mono.just(answer))
-                .delayUntil(answer -> beginnings(answer).doOnNext(unfinished));
+                        : Mono.just(answer));
+    }
+
+    private AbsenceProof proof(StreamedSegments.@Nullable Cover cover) {
+        return new AbsenceProof(repository, origin.system(), origin.segmentSize(), request, cover);
     }
 
     /** A {@code .partial} file stands only for a segment that is absent, so that it hides no gap. */
-    private Flux<Beginning> beginnings(Answer answer) {
-        StreamedSegments.Cover cover = streamed;
-        if (cover == null || cover.isWhole()) {
+    private Flux<Beginning> beginnings(StreamedSegments.Cover cover, Answer answer) {
+        if (cover.isWhole()) {
             return Flux.empty();
         }
         return Flux.<Beginning>just(cover)
@@ -116,14 +155,9 @@ final class RepositorySearch implements WalFileReader.Receiver {
                 .subscribeOn(files)
                 .switchIfEmpty(StoredHistory.orNone(decrypting, origin.system(), segment.timeline()));
         PartialSegments partials = new PartialSegments(decrypting, origin.system(), origin.segmentSize());
-        return partials.find(segment, history, Flux.fromIterable(others))
+        return partials.find(segment, history, others.flatMapIterable(names -> names))
                 .filter(source -> source.branch().isAfter(streamedEnd))
                 .flatMap(source -> partials.read(source).filter(source::isServedBy));
-    }
-
-    @Override
-    public void listed(List<ObjectName> names) {
-        others = names;
     }
 
     private Mono<Answer> deliverInherited() {
@@ -138,42 +172,12 @@ final class RepositorySearch implements WalFileReader.Receiver {
                 : Mono.empty();
     }
 
-    /** Looks for the file without a proof of absence. Empty if the file was not found; it may still exist. */
-    Mono<Answer> deliverIfFound() {
-        if (request.file() instanceof WalFileName.Partial) {
-            return answer(reader().readPartial());
-        }
-        ObjectName normal = normalName();
-        if (request.file() instanceof WalFileName.Segment segment
-                && request.rules().branch().endsBefore(segment.name())) {
-            // A file of this name belongs to a branch that the restore did not choose.
-            return Mono.just(new Answer.Absent());
-        }
-        Optional<String> chosen =
-                request.rules().branch().sha256Of(request.file().toString());
-        if (chosen.isPresent()) {
-            return deliverOfBranch(normal, chosen.get());
-        }
-        // A push or a conversion may store the file while its other forms are looked for.
-        return answer(reader().read(normal)).switchIfEmpty(Mono.defer(() -> answer(reader().readExactly(normal))));
-    }
-
     /** Tries only the object with a segment's own name. Empty if more must be looked at. */
     Mono<Answer> deliverIfOrdinary() {
         return request.file() instanceof WalFileName.Segment
                         && request.rules().branch().isNone()
-                ? answer(reader().readExactly(normalName())).onErrorComplete(Unreadable::isDamaged)
+                ? answer(reader.readExactly(normalName())).onErrorComplete(Unreadable::isDamaged)
                 : Mono.empty();
-    }
-
-    /** AES-GCM and the checksum of Zstandard prove the content. Only a branch is chosen by its digest. */
-    @Override
-    public boolean needsDigest() {
-        return !request.rules().branch().isNone();
-    }
-
-    private WalFileReader reader() {
-        return new WalFileReader(decrypting, origin.system(), origin.segmentSize(), request.file(), this);
     }
 
     /** Empty if the file is missing. */
@@ -183,8 +187,7 @@ final class RepositorySearch implements WalFileReader.Receiver {
                 .onErrorComplete(ObjectMissing.class);
     }
 
-    @Override
-    public Flux<ByteBuf> receive(WalFileReader.Form form) {
+    private Flux<ByteBuf> deliver(WalFileReader.Form form) {
         form.passedOver()
                 .forEach((object, why) -> events.report(Event.of(ArchiveEvent.FOREIGN_READ)
                         .with("object", object)
@@ -194,14 +197,13 @@ final class RepositorySearch implements WalFileReader.Receiver {
     }
 
     /** Only pieces that cover the whole segment are delivered. A file that a restore has provided wins, because PostgreSQL archives only that one. */
-    @Override
-    public Mono<StreamedSegments.Cover> instead(WalSegmentName segment, Throwable failure) {
-        return new StreamedSegments(repository.objects(), origin.system())
-                .cover(segment, origin.segmentSize())
-                .doOnNext(cover -> streamed = cover)
-                .filter(StreamedSegments.Cover::isWhole)
-                .filterWhen(cover -> Mono.fromCallable(() -> !ProvidedWal.has(origin.directory(), request.file()))
-                        .subscribeOn(files));
+    private Mono<StreamedSegments.Cover> wholePieces() {
+        return request.file() instanceof WalFileName.Segment
+                ? streamed.filter(StreamedSegments.Cover::isWhole)
+                        .filterWhen(
+                                cover -> Mono.fromCallable(() -> !ProvidedWal.has(origin.directory(), request.file()))
+                                        .subscribeOn(files))
+                : Mono.empty();
     }
 
     /**
@@ -219,7 +221,7 @@ final class RepositorySearch implements WalFileReader.Receiver {
                                 .exactly()
                                 .facts(name)
                                 .filter(facts -> facts.sha256().equals(sha256))
-                                .flatMap(facts -> answer(reader().readExactly(name)))
+                                .flatMap(facts -> answer(reader.readExactly(name)))
                                 .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
                                 .onErrorResume(Unreadable::isDamaged, why -> Mono.fromRunnable(() -> damaged.set(why))),
                         1))

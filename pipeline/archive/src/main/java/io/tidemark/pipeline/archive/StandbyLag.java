@@ -8,7 +8,6 @@ import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.standby.Lack;
 import io.tidemark.pipeline.archive.standby.OtherTimelines;
 import io.tidemark.pipeline.archive.standby.StandbyConfiguration;
@@ -18,7 +17,6 @@ import io.tidemark.pipeline.archive.standby.StandbyState;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.keys.RepositoryAccess;
-import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.wal.TimelineHistory;
 import io.tidemark.pipeline.repository.catalog.heads.LeavingNotice;
 import io.tidemark.pipeline.repository.catalog.layout.ObjectNames;
@@ -31,13 +29,10 @@ import io.tidemark.pipeline.repository.catalog.view.CommitsAfter;
 import io.tidemark.pipeline.runtime.store.ConfiguredRepository;
 import io.tidemark.sinks.ObjectStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -177,24 +172,18 @@ final class StandbyLag {
      */
     private TimelinePath path(Lsn replayed, @Nullable SealedObjects objects) throws IOException {
         LocalHistories local = LocalHistories.in(origin.directory());
-        List<TimelineHistory> histories = new ArrayList<>(local.after(TimelineId.FIRST));
-        if (!origin.isStandby() && !histories.isEmpty()) {
+        if (!origin.isStandby()) {
             // The server has been promoted. Its own new timeline would hide the rest of the old one.
-            List<TimelineHistory.Ancestor> ancestors = Collections.max(
-                            histories, Comparator.comparing(TimelineHistory::timeline))
-                    .ancestors();
-            TimelineId left = ancestors.get(ancestors.size() - 1).timeline();
-            return TimelinePath.of(local.sound(left).orElse(TimelineHistory.none(left)));
+            List<TimelineHistory.Ancestor> ancestors =
+                    local.current(origin, null).ancestors();
+            if (!ancestors.isEmpty()) {
+                return TimelinePath.of(
+                        local.orNone(ancestors.get(ancestors.size() - 1).timeline()));
+            }
         }
-        // pg_control can name an earlier timeline for minutes, but the server has a file of the one that it replays.
-        Lsn last = replayed.plus(-1);
-        TimelineId own = histories.stream()
-                .map(history -> history.ownerOf(last))
-                .filter(timeline -> Files.exists(origin.directory()
-                        .resolve("pg_wal/" + WalSegmentName.of(timeline, last, origin.segmentSize()))))
-                .reduce(
-                        origin.control().map(PgControl::timeline).orElse(TimelineId.FIRST),
-                        BinaryOperator.maxBy(TimelineId::compareTo));
+        TimelineHistory current = local.current(origin, replayed);
+        TimelineId own = current.timeline();
+        List<TimelineHistory> histories = new ArrayList<>(local.after(own));
         if (objects != null) {
             for (TimelineId later : awaitList(StoredHistory.timelinesAfter(objects, origin.system(), own))) {
                 awaitOptional(StoredHistory.orNone(objects, origin.system(), later)
@@ -209,7 +198,6 @@ final class StandbyLag {
                                 .filter(fork -> !fork.isBefore(replayed))
                                 .isPresent())
                 .max(Comparator.comparing(TimelineHistory::timeline))
-                .or(() -> local.sound(own))
-                .orElse(TimelineHistory.none(own)));
+                .orElse(current));
     }
 }

@@ -54,15 +54,18 @@ final class StandbyRound {
     Answer complete() {
         return noted(await(questions.askAll(
                 request,
-                repository -> watched(
-                                repository,
-                                questions.ask(
-                                        watch.limited(repository, keyLimit),
-                                        request,
-                                        target,
-                                        unfinished,
-                                        AbsenceProof.Signs.IN_THE_WAL))
+                repository -> watched(repository, ask(watch.limited(repository, keyLimit)))
                         .defaultIfEmpty(new Answer.Absent()))));
+    }
+
+    private Mono<Answer> ask(ConfiguredRepository repository) {
+        return questions.ask(
+                repository,
+                request,
+                target,
+                search -> search.deliverIfFound()
+                        .switchIfEmpty(
+                                search.proveAbsence(AbsenceProof.Signs.IN_THE_WAL, unfinished.offersOf(repository))));
     }
 
     /** Empty if an optional repository is in doubt, which is only logged. */

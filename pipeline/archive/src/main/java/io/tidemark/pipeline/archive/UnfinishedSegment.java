@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -41,9 +42,9 @@ final class UnfinishedSegment {
         this.ownWal = ownWal;
     }
 
-    /** May be called from any thread. */
-    void offer(ConfiguredRepository repository, Beginning beginning) {
-        offers.add(new Offer(repository, beginning));
+    /** Returns the receiver of the beginnings that a repository has. It may be called from any thread. */
+    Consumer<Beginning> offersOf(ConfiguredRepository repository) {
+        return beginning -> offers.add(new Offer(repository, beginning));
     }
 
     /** Returns how far the longest beginning reaches. */

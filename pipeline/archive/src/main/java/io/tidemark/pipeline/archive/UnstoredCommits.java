@@ -32,7 +32,7 @@ final class UnstoredCommits {
 
     private final Origin origin;
     private final WalSegmentSize size;
-    private final LocalLog log;
+    private final PgWalReader log;
     private final Scheduler files;
     private final TimelinePath path;
 
@@ -40,7 +40,7 @@ final class UnstoredCommits {
         this.origin = origin;
         this.size = origin.segmentSize();
         this.files = files;
-        this.log = new LocalLog(origin, server, files);
+        this.log = new PgWalReader(origin, server, PATIENCE, files);
         this.path = log.path();
     }
 
@@ -92,6 +92,7 @@ final class UnstoredCommits {
     private Optional<Instant> firstCommitAfter(Lsn stored) {
         List<Instant> commits = new ArrayList<>();
         log.read(
+                path,
                 stored,
                 record -> {
                     if (commits.isEmpty()) {

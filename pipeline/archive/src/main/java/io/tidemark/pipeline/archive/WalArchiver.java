@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -45,14 +46,7 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Archives one file of pg_wal: {@code archive-push}. The way of a file:
- * <ol>
- * <li>{@link OfferedFile} checks that the path names a file of PostgreSQL's, and notes its size, time and inode.
- * <li>{@link ServerKeys} finds out whether pg_tde has encrypted the segment, and fetches the keys.
- * <li>{@link WalPreparation} makes a {@link PreparedFile}. {@link SegmentFlow#in} has the stages of a segment.
- * <li>Each repository gets the file by itself. {@link CaptureFirst} stores pg_tde's key files there, if the segment needs them;
- * {@link HistoryFirst} makes sure that the timeline is this server's; then {@link RepositoryPush} stores the file under its name, unless something else has that name.
- * </ol>
+ * Archives one file of pg_wal: {@code archive-push}. {@link #push(Path, Mono)} has the way of a file.
  *
  * <p>Success means that every required repository has the file durably. Optional repositories get it too if they are quick
  * enough ({@link OptionalPushes}); their failures never fail the push.
@@ -169,16 +163,30 @@ public final class WalArchiver {
     }
 
     /**
-     * Archives one of several files that are under way at the same time.
+     * A segment in, which may be one of several that are under way at the same time. The stages of {@link SegmentFlow#in} run while it is put.
      *
      * @param turn completes when the files before this one are stored. Until then no repository shows this file, since a
      *     recovery could not reach it. If {@code turn} fails, the push fails. Each repository subscribes to it
      */
-    public Mono<Void> push(Path file, Mono<Void> turn) {
-        return Mono.fromCallable(() -> offeredFile(file))
-                .subscribeOn(files)
-                .flatMap(offered -> archive(offered, turn, READINGS).thenReturn(offered.name()))
-                .onErrorResume(IntegrityFailed.class, this::explained)
+    public Mono<Void> push(Path path, Mono<Void> turn) {
+        return offered(path)
+                .delayUntil(file -> withKeys(file, READINGS, keys -> {
+                    PreparedFile prepared = preparation.of(file, keys).after(turn);
+                    Function<Repository, Mono<Void>> inOne = repository -> requireAdmitted(repository)
+                            .then(Mono.defer(() -> capture.into(repository, keys, prepared)))
+                            .flatMap(captured -> histories.before(repository, captured))
+                            .flatMap(ours -> new RepositoryPush(repository, origin.system(), ours, events).run());
+                    return inEachRepository(prepared, inOne);
+                }))
+                .map(OfferedFile::name)
+                .transform(push -> withinDeadline(path, push))
+                .elapsed(files)
+                .flatMap(done -> updateIndex(done.getT2(), settings.deadline().minusMillis(done.getT1())));
+    }
+
+    /** Limits the time of a push, and reports its failure. */
+    private Mono<WalFileName> withinDeadline(Path file, Mono<WalFileName> push) {
+        return push.onErrorResume(IntegrityFailed.class, this::explained)
                 .timeout(settings.deadline(), files)
                 .onErrorMap(
                         TimeoutException.class,
@@ -188,9 +196,7 @@ public final class WalArchiver {
                                 e))
                 .doOnError(why -> events.report(Event.of(ArchiveEvent.NOT_ARCHIVED)
                         .with("file", file.getFileName())
-                        .because(why)))
-                .elapsed(files)
-                .flatMap(done -> updateIndex(done.getT2(), settings.deadline().minusMillis(done.getT1())));
+                        .because(why)));
     }
 
     /** Never fails: the file is archived, and {@code backup} or {@code expire} add to the index what is left out here. */
@@ -219,20 +225,29 @@ public final class WalArchiver {
                 .subscribeOn(files);
     }
 
-    private OfferedFile offeredFile(Path file) {
-        if (repositories.stream().noneMatch(ConfiguredRepository::required)) {
-            throw new UsageError(
-                    "no repository is required, so no segment could ever count as archived",
-                    "leave out `required: false` for at least one repository");
-        }
-        server.requireNoWrapper(file);
-        OfferedFile offered = OfferedFile.at(origin.directory().resolve(file), files);
-        WalPreparation.requireWholeSegment(offered, origin);
-        return offered;
+    /** Refuses a file that cannot be archived, before any repository or key server is asked. */
+    private Mono<OfferedFile> offered(Path file) {
+        return Mono.fromCallable(() -> {
+                    if (repositories.stream().noneMatch(ConfiguredRepository::required)) {
+                        throw new UsageError(
+                                "no repository is required, so no segment could ever count as archived",
+                                "leave out `required: false` for at least one repository");
+                    }
+                    server.requireNoWrapper(file);
+                    OfferedFile offered = OfferedFile.at(origin.directory().resolve(file), files);
+                    WalPreparation.requireWholeSegment(offered, origin);
+                    return offered;
+                })
+                .subscribeOn(files);
     }
 
-    /** Archives the file with the keys of its segment, which stay in memory until the last repository is done. */
-    private Mono<Void> archive(OfferedFile file, Mono<Void> turn, int readings) {
+    /**
+     * Runs the steps with pg_tde's keys for the segment, unless it is an unfinished one that is not stored.
+     *
+     * @param readings how often the steps may run, if the keys change meanwhile
+     * @param steps called on a thread that may block; the keys are lent until its result ends
+     */
+    private Mono<Void> withKeys(OfferedFile file, int readings, Function<SegmentKeys, Mono<Void>> steps) {
         return Mono.usingWhen(
                         keys(file),
                         keys -> rememberOutage(keys)
@@ -242,15 +257,15 @@ public final class WalArchiver {
                                         .unexpectedlyPlain(file, keys)
                                         .switchIfEmpty(Mono.defer(() -> keysToStoreWith(file, keys))))
                                 .subscribeOn(files)
-                                .flatMap(judged -> Mono.fromCallable(() -> prepare(file, judged, turn))
+                                .flatMap(judged -> Mono.fromCallable(() -> steps.apply(reported(file, judged)))
                                         .subscribeOn(files)
-                                        .flatMap(prepared -> storeEverywhere(prepared, judged)))
+                                        .flatMap(storing -> storing))
                                 .onErrorResume(IntegrityFailed.class, refused -> unlessKeysChanged(keys, refused)),
                         keys -> Mono.fromRunnable(keys::close))
                 .onErrorResume(
                         KeysChanged.class,
                         changed -> readings > 1
-                                ? archive(file, turn, readings - 1)
+                                ? withKeys(file, readings - 1, steps)
                                 : Mono.error(new PostgresFailed(
                                         file.path() + " was read " + READINGS + " times, and pg_tde/wal_keys changed"
                                                 + " each time",
@@ -315,39 +330,36 @@ public final class WalArchiver {
                         .defaultIfEmpty(keys);
     }
 
-    private PreparedFile prepare(OfferedFile file, SegmentKeys keys, Mono<Void> turn) {
+    private SegmentKeys reported(OfferedFile file, SegmentKeys keys) {
         keys.missing()
                 .ifPresent(why -> events.report(Event.of(ArchiveEvent.STORED_AS_FOUND)
                         .with("file", file.name())
                         .with("why", SystemWords.of(why))));
-        return preparation.of(file, keys).after(turn);
+        return keys;
     }
 
-    private Mono<Void> storeEverywhere(PreparedFile file, SegmentKeys keys) {
+    private Mono<Void> inEachRepository(PreparedFile file, Function<Repository, Mono<Void>> store) {
         Sinks.Empty<Void> requiredDone = Sinks.empty();
-        Mono<Void> required = storeInRequired(file, keys).doFinally(signal -> {
+        Mono<Void> required = storeInRequired(file, store).doFinally(signal -> {
             var unused = requiredDone.tryEmitEmpty();
         });
         Mono<Void> enough = Mono.when(
                 requiredDone.asMono(),
                 Mono.delay(Duration.ofNanos(settings.deadline().toNanos() / OPTIONAL_SHARE), files));
         // The required repositories stand first in Mono.when, so that they are subscribed to first.
-        Mono<Void> whereOptional = optional.run(
-                file.name(),
-                repository -> repository.write(opened -> store(opened, file, keys)),
-                WalArchiver::isFailure,
-                enough);
+        Mono<Void> whereOptional =
+                optional.run(file.name(), repository -> repository.write(store), WalArchiver::isFailure, enough);
         return Mono.when(required, whereOptional);
     }
 
     /** Stores the file in all required repositories, also if some of them fail. Fails with the worst of their failures. */
-    private Mono<Void> storeInRequired(PreparedFile file, SegmentKeys keys) {
+    private Mono<Void> storeInRequired(PreparedFile file, Function<Repository, Mono<Void>> store) {
         Set<ConfiguredRepository> lacking = ConcurrentHashMap.newKeySet();
         repositories.stream().filter(ConfiguredRepository::required).forEach(lacking::add);
         return Flux.fromStream(repositories.stream().filter(ConfiguredRepository::required))
                 .transform(sideBySide(
                         repository -> repository
-                                .write(opened -> store(opened, file, keys)
+                                .write(opened -> store.apply(opened)
                                         .then(Mono.defer(() -> lacking.remove(repository) && lacking.isEmpty()
                                                 ? Visibility.tell()
                                                 : Mono.empty())))
@@ -364,10 +376,8 @@ public final class WalArchiver {
                 .flatMap(gravest -> Mono.error(gravest.error()));
     }
 
-    private Mono<Void> store(Repository repository, PreparedFile file, SegmentKeys keys) {
-        return Systems.requireAdmitted(repository, origin.system(), origin.postgres(), memory.admissions())
-                .then(Mono.defer(() -> capture.into(repository, keys, file)))
-                .flatMap(stored -> histories.store(repository, stored));
+    private Mono<Void> requireAdmitted(Repository repository) {
+        return Systems.requireAdmitted(repository, origin.system(), origin.postgres(), memory.admissions());
     }
 
     /** KeysChanged is no failure of a repository: the whole push begins again. */

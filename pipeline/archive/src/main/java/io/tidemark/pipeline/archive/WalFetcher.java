@@ -35,17 +35,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Fetches one file for PostgreSQL: {@code archive-get}. The way of a file:
- * <ol>
- * <li>For a segment of an old timeline that begins at or after the branch point, the answer is "absent". No repository is asked.
- * <li>{@link ArchiveQuestions} asks the repositories one after the other. None waits long for one before it that does
- * not answer.
- * <li>{@link RepositorySearch} looks for the file in one repository, under every name that it may have there.
- * <li>{@link Delivery} writes the file, while it arrives, to the place that PostgreSQL has named. A server with pg_tde gets it
- * encrypted.
- * <li>If the file is not found, {@link AbsenceProof} looks for signs that it should be there.
- *   <li>If it is absent everywhere, {@link UnfinishedSegment} delivers its beginning, from streamed pieces or a {@code .partial} file.
- * </ol>
+ * Fetches one file for PostgreSQL: {@code archive-get}. {@link #out} has the way of a file. For a segment of an old timeline that begins
+ * at or after the branch point, the answer is "absent", and no repository is asked.
  *
  * <p>PostgreSQL ends its recovery when it hears that a file is absent. So the answer is {@link Answer.Absent} only if all
  * repositories have proved it; otherwise it is {@link Answer.InDoubt}. If later files are there, the repositories are asked
@@ -54,6 +45,8 @@ import reactor.core.scheduler.Scheduler;
 public final class WalFetcher {
     /** A call may wait for a segment that is being written ahead. If pg_tde's principal key takes longer, the segment waits in memory. */
     private static final Duration KEY_AHEAD = Duration.ofSeconds(2);
+
+    private static final Duration KEY_FOR_OWN_WAL = Duration.ofSeconds(10);
 
     private final ArchiveQuestions questions;
     private final Origin origin;
@@ -137,11 +130,48 @@ public final class WalFetcher {
                     .subscribeOn(files)
                     .flatMap(isStandby -> isStandby
                             ? sequential(() -> new StandbyCall(questions, request, standby).answer(delivery, admission))
-                            : askUntilSure(request, admission, 0, until))
+                            : askUntilSure(request, Mono.defer(() -> out(request, admission)), 0, until))
                     .onErrorMap(
                             IOException.class,
                             e -> new PostgresFailed(
                                     "cannot use the standby's data directory: " + SystemWords.of(e), e));
+        });
+    }
+
+    /**
+     * A segment out. The stages of {@code SealedReading.out} and {@code Delivery.out} run while it is written. If it is absent everywhere,
+     * its beginning may still be there, as streamed pieces or a {@code .partial} file.
+     */
+    private Mono<Answer> out(FetchRequest request, Admission admission) {
+        Function<FoundFile, Mono<Void>> write = found -> delivery.write(found, request, admission);
+        UnfinishedSegment unfinished =
+                new UnfinishedSegment(questions, new PgWalReader(questions, settings.deadline()));
+        Function<ConfiguredRepository, Mono<Answer>> inOne = repository -> questions.ask(
+                repository,
+                request,
+                write,
+                search -> search.deliverIfFound()
+                        .switchIfEmpty(search.proveAbsence(AbsenceProof.Signs.ALL, unfinished.offersOf(repository))));
+        return questions
+                .askAll(request, inOne)
+                .flatMap(answer -> answer instanceof Answer.Absent
+                        ? unfinished.deliver(request, write).defaultIfEmpty(answer)
+                        : Mono.just(answer));
+    }
+
+    /** Asks again while there is a gap, until the time is up. */
+    private Mono<Answer> askUntilSure(FetchRequest request, Mono<Answer> asking, int round, long until) {
+        return asking.flatMap(answer -> {
+            if (!(answer instanceof Answer.InDoubt doubt)
+                    || doubt.doubt() != Doubt.GAP
+                    || questions.nowMillis() >= until) {
+                return Mono.just(answer);
+            }
+            if (round == 0) {
+                questions.events().report(ArchiveEvent.about(ArchiveEvent.RETRYING, request, doubt));
+            }
+            return Mono.delay(Pauses.after(round), files)
+                    .flatMap(paused -> askUntilSure(request, asking, round + 1, until));
         });
     }
 
@@ -305,38 +335,10 @@ public final class WalFetcher {
 
     /** Returns the changes of pg_tde's keys in the server's WAL that is not archived yet, or that it would replay after a crash. Blocks. */
     public List<KeyChange> localKeyChanges() throws IOException {
-        return new LocalLog(origin, server, files).keyChanges();
+        return new PgWalReader(questions, KEY_FOR_OWN_WAL).keyChanges();
     }
 
     private boolean isLeftOut(FetchRequest request) {
         return request.branchPoints().leavesOut(request.file(), origin.segmentSize());
-    }
-
-    private Mono<Answer> askUntilSure(FetchRequest request, Admission admission, int round, long until) {
-        return askAll(request, admission).flatMap(answer -> {
-            if (!(answer instanceof Answer.InDoubt doubt)
-                    || doubt.doubt() != Doubt.GAP
-                    || questions.nowMillis() >= until) {
-                return Mono.just(answer);
-            }
-            if (round == 0) {
-                questions.events().report(ArchiveEvent.about(ArchiveEvent.RETRYING, request, doubt));
-            }
-            return Mono.delay(Pauses.after(round), files)
-                    .flatMap(paused -> askUntilSure(request, admission, round + 1, until));
-        });
-    }
-
-    private Mono<Answer> askAll(FetchRequest request, Admission admission) {
-        UnfinishedSegment unfinished =
-                new UnfinishedSegment(questions, new PgWalReader(questions, settings.deadline()));
-        Function<FoundFile, Mono<Void>> target = found -> delivery.write(found, request, admission);
-        return questions
-                .askAll(
-                        request,
-                        repository -> questions.ask(repository, request, target, unfinished, AbsenceProof.Signs.ALL))
-                .flatMap(answer -> answer instanceof Answer.Absent
-                        ? unfinished.deliver(request, target).defaultIfEmpty(answer)
-                        : Mono.just(answer));
     }
 }

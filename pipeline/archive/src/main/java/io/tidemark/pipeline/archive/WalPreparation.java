@@ -88,7 +88,7 @@ final class WalPreparation {
         WalFileName name = file.name();
         LocalHistories histories = LocalHistories.beside(file.path());
         Optional<WalSegmentName> segment = name.segment();
-        TimelineHistory known = histories.sound(name.timeline()).orElseGet(() -> TimelineHistory.none(name.timeline()));
+        TimelineHistory known = histories.orNone(name.timeline());
         LeftTimeline left = LeftTimeline.of(origin, histories, known, files);
         if (segment.isPresent()) {
             return segment(

@@ -108,6 +108,11 @@ public final class ArchiveBench implements AutoCloseable {
         return control(timeline, DatabaseState.IN_PRODUCTION);
     }
 
+    /** Makes the control file say that replay has reached this timeline, although no checkpoint has. */
+    ArchiveBench replayedTo(int timeline) throws IOException {
+        return control(file -> file.putInt(144, timeline));
+    }
+
     /** Makes the server a standby on this timeline. */
     ArchiveBench followingTimeline(int timeline) throws IOException {
         return control(timeline, DatabaseState.IN_ARCHIVE_RECOVERY);

@@ -20,6 +20,11 @@ public enum DatabaseState {
         return this == SHUT_DOWN || this == SHUT_DOWN_IN_RECOVERY;
     }
 
+    /** Whether the server replays WAL as a standby or after a restore, or has done so until it was shut down. */
+    public boolean isInArchiveRecovery() {
+        return this == IN_ARCHIVE_RECOVERY || this == SHUT_DOWN_IN_RECOVERY;
+    }
+
     /** Returns the text that pg_controldata prints. */
     @Override
     public String toString() {

@@ -224,4 +224,9 @@ public record PgControl(
             };
         }
     }
+
+    /** Returns the latest timeline that this file knows. Right after a promotion, the last checkpoint is still one of the earlier timeline. */
+    public TimelineId latestTimeline() {
+        return TimelineId.of(Math.max(timeline.number(), minRecoveryTimeline));
+    }
 }

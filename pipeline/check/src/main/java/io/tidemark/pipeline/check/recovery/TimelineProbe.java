@@ -28,8 +28,7 @@ public record TimelineProbe(CheckedRepository checked, Path dataDirectory) imple
         try {
             PgControl control = PgControl.read(dataDirectory);
             system = new SystemIdentifier(control.systemIdentifier());
-            // Right after a promotion, the last checkpoint is still one of the earlier timeline.
-            timeline = TimelineId.of(Math.max(control.timeline().number(), control.minRecoveryTimeline()));
+            timeline = control.latestTimeline();
             own = WholeFile.SMALL.text(dataDirectory.resolve("pg_wal/" + timeline + ".history"));
             if (TimelineHistory.parse(timeline, own).ancestors().isEmpty()) {
                 return;

@@ -119,7 +119,7 @@ public final class RecoveryWatch {
         }
         return control()
                 .filter(control -> control.state() == DatabaseState.IN_PRODUCTION)
-                .map(control -> Math.max(control.timeline().number(), control.minRecoveryTimeline()));
+                .map(control -> control.latestTimeline().number());
     }
 
     private Optional<PgControl> control() {

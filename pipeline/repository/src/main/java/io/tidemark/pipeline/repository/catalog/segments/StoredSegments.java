@@ -201,49 +201,37 @@ public final class StoredSegments {
     public Flux<ByteBuf> content(WalSegmentName segment, WalSegmentSize size, Consumer<Facts> verified) {
         return Flux.defer(() -> {
             ObjectName own = objectOf(segment);
-            WalFileReader reader = new WalFileReader(
-                    objects, system, size, new WalFileName.Segment(segment), new OneFlow(own, size, verified));
+            WalFileReader reader = reader(new WalFileName.Segment(segment), own, size, verified);
             // The segment may be archived, and its pieces deleted, before they are listed.
-            return reader.read(own)
+            return reader.read(own, reader.others(own), why -> instead(segment, size, why))
                     .onErrorResume(
                             why -> unfinished != null && why instanceof ObjectMissing, why -> reader.readExactly(own));
         });
     }
 
-    /** Joins the forms of a file into one flow: each goes on where the one before it has failed. */
-    private final class OneFlow implements WalFileReader.Receiver {
-        private final Resumption given;
-        private final WalSegmentSize size;
-        private final Consumer<Facts> verified;
+    /** Returns a reader that joins the forms of a file into one flow: each goes on where the one before it has failed. */
+    private WalFileReader reader(WalFileName file, ObjectName own, WalSegmentSize size, Consumer<Facts> verified) {
+        Resumption given = new Resumption(own);
+        return new WalFileReader(
+                objects,
+                system,
+                size,
+                file,
+                WalFileReader.Proof.DIGEST,
+                form -> given.rest(form.content()).doOnNext(given::count),
+                verified);
+    }
 
-        OneFlow(ObjectName own, WalSegmentSize size, Consumer<Facts> verified) {
-            this.given = new Resumption(own);
-            this.size = size;
-            this.verified = verified;
+    /** The pieces of a segment stay until it is stored decrypted. Beside a corrupt object, they may be deleted at any time. */
+    private Mono<? extends Beginning> instead(WalSegmentName segment, WalSegmentSize size, Throwable failure) {
+        if (failure instanceof ObjectMissing missing) {
+            return beginning(segment, missing);
         }
-
-        @Override
-        public Flux<ByteBuf> receive(WalFileReader.Form form) {
-            return given.rest(form.content()).doOnNext(given::count);
-        }
-
-        /** The pieces of a segment stay until it is stored decrypted. Beside a corrupt object, they may be deleted at any time. */
-        @Override
-        public Mono<? extends Beginning> instead(WalSegmentName segment, Throwable failure) {
-            if (failure instanceof ObjectMissing missing) {
-                return beginning(segment, missing);
-            }
-            StreamedSegments pieces = new StreamedSegments(objects, system);
-            return pieces.isArchived(segment)
-                    .filter(isDecrypted -> !isDecrypted)
-                    .flatMap(any -> pieces.coverWithin(segment, size))
-                    .filter(StreamedSegments.Cover::isWhole);
-        }
-
-        @Override
-        public void verified(Facts metadata) {
-            verified.accept(metadata);
-        }
+        StreamedSegments pieces = new StreamedSegments(objects, system);
+        return pieces.isArchived(segment)
+                .filter(isDecrypted -> !isDecrypted)
+                .flatMap(any -> pieces.coverWithin(segment, size))
+                .filter(StreamedSegments.Cover::isWhole);
     }
 
     /** Emits a segment and then the later ones, in which its last record may end. Their errors come only if the subscriber reads so far. */
@@ -261,11 +249,8 @@ public final class StoredSegments {
 
     /** Emits the content of one of them. Fails with {@link ObjectMissing} if the object holds a complete segment. */
     public Flux<ByteBuf> partial(CatalogName name, WalSegmentName segment, WalSegmentSize size) {
-        return Flux.defer(() -> {
-            OneFlow receiver = new OneFlow(name.objectName(), size, facts -> {});
-            return new WalFileReader(objects, system, size, new WalFileName.Partial(segment), receiver)
-                    .readPartialObject(name);
-        });
+        return Flux.defer(() -> reader(new WalFileName.Partial(segment), name.objectName(), size, facts -> {})
+                .readPartialObject(name));
     }
 
     /** Both errors come before the first byte. */

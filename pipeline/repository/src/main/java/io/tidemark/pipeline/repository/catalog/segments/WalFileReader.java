@@ -23,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -35,31 +37,28 @@ import reactor.core.publisher.Mono;
  *   <li>the object with the file's own name;
  *   <li>a copy that was stored again beside a corrupt object;
  *   <li>objects that pg_tde still encrypts, unless the first one is corrupt: another node may have written other WAL;
- *   <li>streamed pieces, or the beginning of the segment in a {@code .partial} file, if the receiver takes them.
+ *   <li>streamed pieces, or the beginning of the segment in a {@code .partial} file, if the caller offers them.
  * </ol>
  *
  * <p>A partial segment never stands for a complete one. The methods fail with {@link ObjectMissing} only if the file is there in no form.
+ *
+ * @param use reads one form, and returns the buffers that the reader returns. If it fails because of the form, it is called with the next one
+ * @param verified sees the metadata of an archived object that was read to its end
  */
 public record WalFileReader(
-        SealedObjects objects, SystemIdentifier system, WalSegmentSize size, WalFileName file, Receiver receiver) {
-    /** Takes the file. The reader returns the buffers that its receiver returns. */
-    public interface Receiver {
-        /** Reads one form. If that fails because of the form, this is called again with the next one. */
-        Flux<ByteBuf> receive(Form form);
-
-        /** Emits what may stand for the segment after this failure; empty if nothing may. */
-        Mono<? extends Beginning> instead(WalSegmentName segment, Throwable failure);
-
-        /** Sees the other objects with the file's name, which were listed because its own one cannot be used. */
-        default void listed(List<ObjectName> others) {}
-
-        /** Sees the metadata of an archived object that was read to its end. */
-        default void verified(Facts metadata) {}
-
-        /** Whether the content is hashed, and compared with the digest in its metadata. */
-        default boolean needsDigest() {
-            return true;
-        }
+        SealedObjects objects,
+        SystemIdentifier system,
+        WalSegmentSize size,
+        WalFileName file,
+        Proof proof,
+        Function<Form, Flux<ByteBuf>> use,
+        Consumer<Facts> verified) {
+    /** What proves the content of an object. */
+    public enum Proof {
+        /** AES-GCM and the checksum of Zstandard. */
+        SEAL,
+        /** These two, and the digest in the object's metadata. */
+        DIGEST
     }
 
     /**
@@ -68,21 +67,27 @@ public record WalFileReader(
      */
     public record Form(ObjectName object, Flux<ByteBuf> content, Map<ObjectName, Throwable> passedOver) {}
 
-    /** @param own the object with the file's own name, or that of a chosen branch */
-    public Flux<ByteBuf> read(ObjectName own) {
-        if (!(file instanceof WalFileName.Segment segment)) {
-            return archived(own);
-        }
-
-        return archived(own)
+    /**
+     * @param own the object with the file's own name, or that of a chosen branch
+     * @param others the result of {@link #others}, which is subscribed to only if that object cannot be used
+     * @param instead emits what may stand for the segment after a failure; empty if nothing may
+     */
+    public Flux<ByteBuf> read(
+            ObjectName own, Mono<List<ObjectName>> others, Function<Throwable, Mono<? extends Beginning>> instead) {
+        return archived(own, others)
                 .onErrorResume(
                         Unreadable::isDamagedOrWithoutKey,
-                        why -> receiver.instead(segment.name(), why)
+                        why -> instead.apply(why)
                                 .switchIfEmpty(Mono.error(why))
-                                .flatMapMany(beginning -> receiver.receive(
+                                .flatMapMany(beginning -> use.apply(
                                                 new Form(beginning.object(), beginning.content(objects), Map.of()))
                                         // The pieces are deleted when the segment has been archived.
-                                        .onErrorResume(ObjectMissing.class, deleted -> archived(own))));
+                                        .onErrorResume(ObjectMissing.class, deleted -> archived(own, others(own)))));
+    }
+
+    /** Lists the other objects with the name of this one. */
+    public Mono<List<ObjectName>> others(ObjectName own) {
+        return Flux.defer(() -> objects.names(own.value() + ".")).collectList();
     }
 
     /** Reads exactly this object, which must not be encrypted by pg_tde. */
@@ -93,20 +98,18 @@ public record WalFileReader(
     /** Reads a {@code .partial} file. Fails if two servers have archived different ones. */
     public Flux<ByteBuf> readPartial() {
         WalSegmentName segment = file.segment().orElseThrow();
-        return objects.names(ObjectNames.segment(system, segment).value() + ".")
-                .collectList()
-                .flatMapMany(names -> {
-                    String partial = ObjectNames.partialPrefix(system, segment);
-                    return onlyContent(
-                                    names,
-                                    partial,
-                                    count -> count + " different files " + file + " are in "
-                                            + objects.store().location())
-                            .switchIfEmpty(Mono.error(() -> new ObjectMissing(
-                                    file + " is not in " + objects.store().location(), null)))
-                            .flatMapMany(this::readExactly)
-                            .onErrorResume(ObjectMissing.class, why -> encrypted(names, Extent.PARTIAL, why));
-                });
+        return others(ObjectNames.segment(system, segment)).flatMapMany(names -> {
+            String partial = ObjectNames.partialPrefix(system, segment);
+            return onlyContent(
+                            names,
+                            partial,
+                            count -> count + " different files " + file + " are in "
+                                    + objects.store().location())
+                    .switchIfEmpty(Mono.error(() -> new ObjectMissing(
+                            file + " is not in " + objects.store().location(), null)))
+                    .flatMapMany(this::readExactly)
+                    .onErrorResume(ObjectMissing.class, why -> encrypted(names, Extent.PARTIAL, why));
+        });
     }
 
     /** Reads one of the objects of a {@code .partial} file, which pg_tde may still encrypt. */
@@ -118,17 +121,13 @@ public record WalFileReader(
                                 copies,
                                 Extent.PARTIAL,
                                 new ObjectMissing(name.objectName() + " is a complete segment", null)))
-                : archived(name.objectName());
+                : archived(name.objectName(), others(name.objectName()));
     }
 
-    private Flux<ByteBuf> archived(ObjectName own) {
-        return readExactly(own)
+    private Flux<ByteBuf> archived(ObjectName own, Mono<List<ObjectName>> others) {
+        return from(own, Map.of())
                 .onErrorResume(
-                        Unreadable::isDamagedOrMissing,
-                        why -> objects.names(own.value() + ".")
-                                .collectList()
-                                .doOnNext(receiver::listed)
-                                .flatMapMany(others -> beside(own, others, why)));
+                        Unreadable::isDamagedOrMissing, why -> others.flatMapMany(names -> beside(own, names, why)));
     }
 
     private Flux<ByteBuf> beside(ObjectName own, List<ObjectName> others, Throwable why) {
@@ -175,7 +174,7 @@ public record WalFileReader(
                                     objects,
                                     forms,
                                     corrupt::put,
-                                    (name, content) -> receiver.receive(new Form(name, content, corrupt)))
+                                    (name, content) -> use.apply(new Form(name, content, corrupt)))
                             .onErrorMap(ObjectMissing.class, this::notAbsent));
         });
     }
@@ -218,9 +217,9 @@ public record WalFileReader(
 
     private Flux<ByteBuf> from(ObjectName name, Map<ObjectName, Throwable> passedOver) {
         long limit = file.segment().isPresent() ? size.bytes() : TimelineHistory.MAX_BYTES;
-        return Flux.defer(() -> receiver.receive(new Form(
+        return Flux.defer(() -> use.apply(new Form(
                 name,
-                (receiver.needsDigest() ? objects : objects.withoutDigests())
+                (proof == Proof.DIGEST ? objects : objects.withoutDigests())
                         .exactly()
                         .file(name, limit, facts -> accept(name, facts)),
                 passedOver)));
@@ -241,6 +240,6 @@ public record WalFileReader(
         if (facts.size() == 0) {
             throw new IntegrityFailed(name + " holds an empty file");
         }
-        receiver.verified(facts);
+        verified.accept(facts);
     }
 }

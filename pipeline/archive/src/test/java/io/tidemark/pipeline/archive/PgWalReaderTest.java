@@ -11,6 +11,7 @@ import io.tidemark.pipeline.postgres.wal.MadeWal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The records that a server has after a position. */
-final class LocalLogTest {
+final class PgWalReaderTest {
     @Test
     void commitThatHasBegunSegmentsBeforeThePosition_isRead(@TempDir Path directory) throws IOException {
         try (ArchiveBench bench = new ArchiveBench(directory.resolve("data")).onTimeline(1)) {
@@ -35,11 +36,13 @@ final class LocalLogTest {
             List<Lsn> starts = new ArrayList<>();
 
             assertThat(await(sequential(() -> {
-                        new LocalLog(bench.origin(), bench.server(), bench.files)
-                                .read(
-                                        wal.start().plus(3L * size),
-                                        record -> starts.add(record.start().lsn()),
-                                        () -> !starts.isEmpty());
+                        PgWalReader own =
+                                new PgWalReader(bench.origin(), bench.server(), Duration.ofSeconds(10), bench.files);
+                        own.read(
+                                own.path(),
+                                wal.start().plus(3L * size),
+                                record -> starts.add(record.start().lsn()),
+                                () -> !starts.isEmpty());
                         return starts;
                     })))
                     .containsExactly(commit);
