@@ -1,6 +1,5 @@
 /**
- * Reads files of passwords, keys and certificates as people and tools save them: with a byte order mark, in UTF-16, with line ends of
- * Windows, or joined together.
+ * Reads files of passwords, keys and certificates. {@link io.tidemark.kmip.text.SavedText} turns bytes into text.
  * Start with {@link io.tidemark.kmip.text.SecretText} for a secret of one line, and with {@link io.tidemark.kmip.text.PemText} for PEM.
  * Never quotes the content of a file: {@link io.tidemark.kmip.text.UnusableFile} says what is wrong with it.
  */

@@ -8,7 +8,6 @@ import io.tidemark.kmip.text.UnusableFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -81,8 +80,6 @@ record Credentials(List<X509Certificate> certificates, List<PrivateKey> keys) {
     private static char @Nullable [] secret(Path file, TlsFiles.Password password) {
         try {
             return password.read();
-        } catch (CharacterCodingException e) {
-            throw unusable(file, "its password is not text in UTF-8 or UTF-16", "check the password file", e);
         } catch (IOException e) {
             throw unusable(file, "its password cannot be read: " + e, "check the password file", e);
         }
@@ -111,7 +108,8 @@ record Credentials(List<X509Certificate> certificates, List<PrivateKey> keys) {
         List<PemText.Block> blocks = PemText.blocks(content);
         if (blocks.isEmpty()) {
             throw new UnusableFile(
-                    "it is neither PEM nor DER nor PKCS#12", "convert it with openssl x509 or openssl pkey");
+                    "it is neither PEM nor DER nor PKCS#12",
+                    "convert it with openssl x509 or openssl pkey; save PEM as UTF-8");
         }
         for (PemText.Block block : blocks) {
             if (block.isCertificate() || block.isBundle()) {

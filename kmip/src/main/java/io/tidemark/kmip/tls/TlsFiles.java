@@ -1,6 +1,7 @@
 package io.tidemark.kmip.tls;
 
 import io.tidemark.kmip.text.SecretText;
+import io.tidemark.kmip.text.UnusableFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -77,6 +78,8 @@ public record TlsFiles(
                     throw new IOException(path + " has more than " + MOST_BYTES + " bytes, which no password has");
                 }
                 return SecretText.firstLine(content);
+            } catch (UnusableFile e) {
+                throw e.of("read", path);
             } finally {
                 Arrays.fill(content, (byte) 0);
             }

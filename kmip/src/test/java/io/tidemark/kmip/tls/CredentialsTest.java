@@ -197,7 +197,7 @@ final class CredentialsTest {
         unusable(() -> trust(text), "it is neither PEM nor DER nor PKCS#12");
         unusable(() -> trust(zeros), "it is neither PEM nor DER nor PKCS#12");
         unusable(() -> trust(large), "it has more than 1048576 bytes");
-        unusable(() -> trust(torn), "block 1 of its PEM text cannot be read");
+        unusable(() -> trust(torn), "the PEM block at line 1 is truncated");
         unusable(() -> trust(directory), "it cannot be read");
         unusable(() -> trust(pki.file("server.key")), "it holds no certificate");
     }

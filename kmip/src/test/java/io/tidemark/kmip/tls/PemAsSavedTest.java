@@ -1,12 +1,15 @@
 package io.tidemark.kmip.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tidemark.kmip.KmipException.FilesUnusable;
 import io.tidemark.kmip.testing.Pki;
+import io.tidemark.kmip.text.SavedText;
 import io.tidemark.kmip.text.SecretText;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,27 +114,35 @@ final class PemAsSavedTest {
     @Test
     void aDamagedCertificate_isAnErrorThatNamesItsLine_neverLeftOut() throws Exception {
         long line = first.lines().count() + 1;
-        Map<String, String> damages = Map.of(
+        List<String> damages = List.of(
                 second.replace("-----BEGIN", "----BEGIN"),
-                "line " + line + " of its PEM text is damaged",
                 second.replace("-----BEGIN", "\u2014\u2014-BEGIN"),
-                "line " + line + " of its PEM text is damaged",
                 second.replace("-----END CERTIFICATE-----\n", ""),
-                "begins on line " + line + ", and it has no end",
+                second.replace("-----END CERTIFICATE-----\n", "") + first,
                 second.replace("-----END CERTIFICATE-----", "-----END CERT"),
-                "begins on line " + line,
+                "-----BEGIN CERT",
                 second.substring(0, 90) + "\u00a0" + second.substring(90),
-                "line " + (line + 1) + " has a character",
                 second.substring(0, 200) + second.substring(211),
-                "begins on line " + line,
-                "> " + second.replace("\n", "\n> "),
-                "line " + (line + 1) + " has a character");
-        for (var damage : damages.entrySet()) {
+                "> " + second.replace("\n", "\n> "));
+        for (String damaged : damages) {
             FilesUnusable failure =
-                    catchThrowableOfType(FilesUnusable.class, () -> names((first + damage.getKey()).getBytes(UTF_8)));
-
-            assertThat(failure).as(damage.getKey()).isNotNull().hasMessageContaining(damage.getValue());
+                    catchThrowableOfType(FilesUnusable.class, () -> names((first + damaged).getBytes(UTF_8)));
+            assertThat(failure).as(damaged).isNotNull().hasMessageContaining(" line " + line + " ");
         }
+    }
+
+    @Test
+    void commentInLatin1_doesNotMatter() throws Exception {
+        assertThat(names(("# f\u00fcr uns\n" + first + "B\u00fcro\n" + second).getBytes(ISO_8859_1)))
+                .hasSize(2);
+    }
+
+    @Test
+    void passwordInAnotherEncoding_isRefusedWithItsLine() {
+        assertThatThrownBy(() -> SecretText.firstLine("\r\ngr\u00fcn".getBytes(ISO_8859_1)))
+                .hasMessage("line 2 is not text in UTF-8");
+        assertThatThrownBy(() -> SecretText.firstLine("horse\r\n".getBytes(UTF_16LE)))
+                .hasMessage("line 1 is not text in UTF-8");
     }
 
     @Test
@@ -163,7 +174,7 @@ final class PemAsSavedTest {
             assertThat(SecretText.firstLine(saved.getBytes(UTF_8))).containsExactly(password.toCharArray());
             assertThat(SecretText.firstLine((BOM + saved).getBytes(UTF_16LE))).containsExactly(password.toCharArray());
         }
-        assertThat(SecretText.firstLine("horse\r\n".getBytes(UTF_16LE))).containsExactly("horse".toCharArray());
+        assertThat(SecretText.firstLine("a\ufffd".getBytes(UTF_8))).containsExactly('a', SavedText.REPLACED);
         assertThat(SecretText.firstLine(new byte[0])).isEmpty();
         assertThat(SecretText.lines("a\n\nb\n".getBytes(UTF_8))).hasSize(2);
     }

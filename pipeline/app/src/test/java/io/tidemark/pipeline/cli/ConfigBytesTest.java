@@ -44,7 +44,6 @@ final class ConfigBytesTest {
     private enum Saved {
         PLAIN("", "\n", StandardCharsets.UTF_8),
         NOTEPAD("\ufeff", "\r\n", StandardCharsets.UTF_8),
-        LATIN_1("", "\n", StandardCharsets.ISO_8859_1),
         UTF_16_LE("\ufeff", "\r\n", StandardCharsets.UTF_16LE),
         UTF_16_BE("\ufeff", "\n", StandardCharsets.UTF_16BE);
 
@@ -120,6 +119,16 @@ final class ConfigBytesTest {
         site.run(0, "config set cluster.shop.check.silence=" + items);
 
         assertThat(file).hasContent(text.formatted(changed));
+    }
+
+    @Test
+    void fileWithACommentInLatin1_isNotChanged() throws IOException {
+        byte[] saved = SITE.getBytes(StandardCharsets.ISO_8859_1);
+        Files.write(file, saved);
+
+        assertThat(site.run(2, "config set cluster.shop.node=db1").err())
+                .contains("tidemark.yaml:1: has bytes that are not UTF-8");
+        assertThat(file).hasBinaryContent(saved);
     }
 
     @Test

@@ -110,6 +110,7 @@ final class FilesOfLibpqTest {
                 "host = localhost|:2: there is a space before \"=\"",
                 "host= localhost|:2: host begins with a space or a quote",
                 "host=\"localhost\"|:2: host begins with a space or a quote",
+                "user=j\u00fcrgen|:2: the value has bytes that are not UTF-8",
                 "sslcrl=/x|sslcrl is not allowed here",
             })
     void serviceFile_thatPsqlReadsOtherwiseThanMeant_isRefusedByLine(String line, String words) {
@@ -166,6 +167,17 @@ final class FilesOfLibpqTest {
     }
 
     @Test
+    void passwordInLatin1_isRefusedWithItsLine_butOnlyIfItIsOurs() throws IOException {
+        String others = "db2:5432:db:me:f\u00fcr\n";
+
+        assertThat(password((others + "*:*:*:*:secret").getBytes(StandardCharsets.ISO_8859_1)))
+                .contains("secret");
+        assertThatThrownBy(() -> password((others + "*:*:*:*:geh\u00e4im").getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessageContaining("pass:2: the value has bytes that are not UTF-8")
+                .hasMessageNotContaining("geh");
+    }
+
+    @Test
     void passwordFile_withAByteOrderMark_isNamed_whereItHidesThePassword() throws IOException {
         assertThatThrownBy(() -> password(BYTE_ORDER_MARK + "db1:5432:db:me:secret\n"))
                 .isInstanceOf(UsageError.class)
@@ -193,8 +205,8 @@ final class FilesOfLibpqTest {
             quoteCharacter = '"',
             value = {
                 "host=/s\u00a0user=me|a no-break space (U+00A0)",
-                "host=\u201c/s\u201d|a typographic quote (U+201C)",
-                "postgresql://me@db1/shop\u200b|an invisible character (U+200B)",
+                "host=\u201c/s\u201d|a left double quotation mark (U+201C)",
+                "postgresql://me@db1/shop\u200b|a zero width space (U+200B)",
                 "jdbc:postgresql://db1/shop|a URL for Java programs",
             })
     void connectionStrings_withInvisibleCharactersFromWebPages_areRefused(String conninfo, String words) {

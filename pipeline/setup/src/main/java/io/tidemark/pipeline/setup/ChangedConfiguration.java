@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.setup;
 
+import io.tidemark.kmip.text.SavedText;
 import io.tidemark.pipeline.base.config.ClusterSettings;
 import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.reading.ConfigurationEdit;
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.base.config.reading.ForeignEncoding;
 import io.tidemark.pipeline.base.failure.RefusedForSafety;
 import io.tidemark.pipeline.base.failure.StoreFailed;
 import io.tidemark.pipeline.base.failure.SystemWords;
@@ -14,6 +14,7 @@ import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.hint.ShownCommand;
 import io.tidemark.pipeline.repository.stage.SmallFile;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -122,6 +123,9 @@ public final class ChangedConfiguration {
             throw new UsageError(
                     mayNotReplace(file), "set these there yourself, and run the command again: " + changes);
         }
+        if (!changes.isEmpty()) {
+            requireAllDecoded(before.file());
+        }
     }
 
     /** Replaces the file in one step, because archive commands read it at any time. */
@@ -139,8 +143,9 @@ public final class ChangedConfiguration {
                 .equals(before.content())) {
             throw new RefusedForSafety(file + " was changed while this command ran", "run the command again");
         }
+        requireAllDecoded(before);
         try {
-            SmallFile.replace(file, ForeignEncoding.encodedLike(WholeFile.SETTINGS.bytes(file), after.content()));
+            SmallFile.replace(file, savedLike(file, after.content()));
         } catch (IOException e) {
             throw isReplaceable(file)
                     ? new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e)
@@ -149,6 +154,25 @@ public final class ChangedConfiguration {
                             "run the command as a user who may write this file and its directory",
                             e);
         }
+    }
+
+    /** A comment in another encoding does not disturb reading, but writing would destroy it. */
+    private static void requireAllDecoded(EffectiveConfiguration.Text text) {
+        int at = text.content().indexOf(SavedText.REPLACED);
+        if (at >= 0) {
+            throw new UsageError(
+                    text.name() + ":"
+                            + text.content().substring(0, at + 1).lines().count()
+                            + ": has bytes that are not UTF-8, which a change of the file would lose",
+                    "save the file as UTF-8, for example with iconv, or retype that comment");
+        }
+    }
+
+    /** Returns the bytes of a text, with the encoding and the byte order mark that the file has now. */
+    private static byte[] savedLike(Path file, String text) throws IOException {
+        byte[] old = WholeFile.SETTINGS.bytes(file);
+        Charset charset = SavedText.charset(old);
+        return (new String(old, charset).startsWith(SavedText.MARK) ? SavedText.MARK + text : text).getBytes(charset);
     }
 
     public static boolean isReplaceable(Path file) {

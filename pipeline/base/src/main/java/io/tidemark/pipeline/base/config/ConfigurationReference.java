@@ -51,6 +51,9 @@ public final class ConfigurationReference {
                 Sizes and times need a unit: `256MiB` (`256MB` and `256M` mean the same, as in PostgreSQL), `5m` (or `5min`). A list of values
                 may be written as one value with commas. `yes` and `on` mean `true`, `no` and `off` mean `false`.
 
+                The file is UTF-8, or UTF-16 with a byte order mark. So are files with a password, a token or PEM. Bytes of another encoding do no harm in a
+                comment, but `config set` and `setup` do not change such a file. In a value they are an error that names the line.
+
                 The file must belong to root or to the user who runs Tidemark, and others must not be able to write it. The same is true for
                 key files, which others must not be able to read either. Names of clusters, repositories and providers have the form
                 `[a-z][a-z0-9-]{0,62}`. A key that is not listed here is an error, and so is a key that is given twice.

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.base.config;
 
 import io.tidemark.kmip.text.SecretText;
+import io.tidemark.kmip.text.UnusableFile;
 import io.tidemark.pipeline.base.config.declaration.SettingType;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.secret.KeyLikeText;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -82,11 +82,8 @@ public sealed interface SecretReference {
                 throw new KeysFailed(described(what) + " is empty");
             }
             return lines;
-        } catch (CharacterCodingException refused) {
-            throw new KeysFailed(
-                    described(what) + " is not text in UTF-8 or UTF-16",
-                    "save it as UTF-8; is it the right file?",
-                    refused);
+        } catch (UnusableFile refused) {
+            throw new KeysFailed(described(what) + ": " + refused.getMessage(), refused.hint(), refused);
         } finally {
             Arrays.fill(content, (byte) 0);
         }

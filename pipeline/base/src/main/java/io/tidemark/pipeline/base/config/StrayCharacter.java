@@ -20,28 +20,15 @@ public final class StrayCharacter {
         return Optional.empty();
     }
 
-    /** Returns whether the character looks like one of ASCII, or is invisible. */
+    /** Returns whether the character is invisible, or looks like a blank, a quote, a hyphen or a colon. */
     public static boolean is(char c) {
-        return c > 0x7f && !name(c).isEmpty();
+        return c >= 0x2000 && c <= 0x2014
+                || c >= 0x2018 && c <= 0x201f
+                || "\u00a0\u00ab\u00ad\u00bb\u202f\u205f\u2060\u2212\u3000\ufeff\uff1a".indexOf(c) >= 0;
     }
 
-    /** Returns the character's name in words and its Unicode number. */
-    public static String described(char c) {
-        return name(c) + " (U+" + String.format(Locale.ROOT, "%04X", (int) c) + ")";
-    }
-
-    private static String name(char c) {
-        return switch (c) {
-            case '\u00a0', '\u202f', '\u2007' -> "a no-break space";
-            case '\u00ad' -> "an invisible hyphen";
-            case '\u200b', '\u200c', '\u200d', '\u200e', '\u200f', '\u2060' -> "an invisible character";
-            case '\ufeff' -> "a byte order mark";
-            case '\u3000' -> "a wide space";
-            case '\uff1a' -> "a wide colon";
-            case '\u2018', '\u2019', '\u201a', '\u201b', '\u201c', '\u201d', '\u201e', '\u201f', '\u00ab', '\u00bb' ->
-                "a typographic quote";
-            case '\u2010', '\u2011', '\u2012', '\u2013', '\u2014', '\u2212' -> "a typographic dash";
-            default -> c >= '\u2000' && c <= '\u200a' || c == '\u205f' ? "a typographic space" : "";
-        };
+    private static String described(char c) {
+        String name = c == 0xfeff ? "byte order mark" : Character.getName(c).toLowerCase(Locale.ROOT);
+        return String.format(Locale.ROOT, "%s %s (U+%04X)", name.matches("[ei].*") ? "an" : "a", name, (int) c);
     }
 }

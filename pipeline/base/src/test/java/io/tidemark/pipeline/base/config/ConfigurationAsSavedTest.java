@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.base.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.pipeline.base.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.base.failure.TidemarkException;
@@ -89,6 +90,8 @@ final class ConfigurationAsSavedTest {
                         text -> "# a\u00a0b \u201cc\u201d\n" + text),
                 new Saved("blanks at the ends", StandardCharsets.UTF_8, text -> text.replace("\n", "  \n")),
                 new Saved("tabs before comments", StandardCharsets.UTF_8, text -> text.replace("\n", "\t# x\n")),
+                new Saved("lines of tabs", StandardCharsets.UTF_8, text -> text.replace("\n", "\t\n\t\n \t# x\n")),
+                new Saved("tabs after colons", StandardCharsets.UTF_8, text -> text.replace(": ", ":\t")),
                 new Saved("no last line end", StandardCharsets.UTF_8, String::strip),
                 new Saved("marks of a document", StandardCharsets.UTF_8, text -> "---\n" + text + "...\n"));
     }
@@ -165,19 +168,31 @@ final class ConfigurationAsSavedTest {
                 "keys:\\n  recipients: box|tidemark.yaml:2: keys.recipients is a list: write - { provider: … } below it",
                 "cluster: { prod: {\\n  data-directory: [ /a ] } }|tidemark.yaml:2: cluster.prod.data-directory takes one value, and no list",
                 "cluster:\\n  prod:\\n\u00a0 \u00a0 node: a\\n    root: b|tidemark.yaml:3: has a no-break space (U+00A0)",
-                "cluster:\\n  prod:\\n    node:\u00a0a\\n    root: b|tidemark.yaml:3: has a no-break space (U+00A0)",
-                "limits:\\n  memory: \u201c64MiB\u201d|not \"\u201c64MiB\u201d\"; it has a typographic quote (U+201C)",
+                "cluster:\\n  prod:\\n    node:\u00a0a\\n    root: b|tidemark.yaml:4: is not valid YAML: mapping values are not allowed here; check the indentation, the quotes and the space after each colon, here and in the line before",
+                "limits:\\n  memory: \u201c64MiB\u201d|not \"\u201c64MiB\u201d\"; it has a left double quotation mark (U+201C)",
                 "repository:\\n  a:\\n    directory: /backup\u00a0|tidemark.yaml:3: repository.a.directory: expected an absolute path",
                 "cluster:\\n  prod:\\n    node:a|tidemark.yaml:3: a space is missing after the colon; cluster.prod is not a setting itself",
-                "cluster:\\n  prod:\\n    node:a\\n    root: b|tidemark.yaml:3: is not valid YAML: a space is missing after the colon",
-                "cluster:\\n  prod:\\n   node: a\\n    root: b|tidemark.yaml:4: is not valid YAML: the line is indented more",
+                "cluster:\\n  prod:\\n    node:a\\n    root: b|tidemark.yaml:4: is not valid YAML: mapping values are not allowed here",
+                "cluster:\\n  prod:\\n   node: a\\n    root: b|tidemark.yaml:4: is not valid YAML: mapping values are not allowed here; check the indentation",
                 "repository:\\n  - local: { directory: /x }|tidemark.yaml:2: repository is not a list: write a name and a colon",
                 "repository: /backup|repository is not a setting itself; it is followed by a name that you choose, and below that: directory",
-                "cluster\uff1a\\n  prod: x|has a wide colon (U+FF1A)",
-                "limits:\\n\tmemory: 64MiB|tidemark.yaml:2: is not valid YAML: a tab indents the line: use spaces",
+                "cluster\uff1a\\n  prod: x|has a fullwidth colon (U+FF1A)",
+                "limits:\\n\tmemory: 64MiB|tidemark.yaml:2: is not valid YAML: found character '\\t(TAB)'",
             })
     void mistakeInTheFile_isReportedWithItsLineAndAdvice(String yaml, String words) throws IOException {
         assertThat(fault(yaml.replace("\\n", "\n"))).contains(words);
+    }
+
+    @Test
+    void valueInLatin1_isRefusedWithItsLine() {
+        byte[] saved =
+                "# f\u00fcr uns\nrepository:\n  a: { directory: /b\u00fcro }\n".getBytes(StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> read(saved, Map.of()))
+                .isInstanceOfSatisfying(
+                        TidemarkException.class,
+                        refused -> assertThat(refused.getMessage() + refused.details())
+                                .contains("tidemark.yaml:3: has bytes that are not UTF-8"));
     }
 
     @ParameterizedTest

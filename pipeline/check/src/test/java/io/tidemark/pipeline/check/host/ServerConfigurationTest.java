@@ -86,7 +86,7 @@ final class ServerConfigurationTest {
             value = {
                 "\u00ef\u00bb\u00bf# comment\\nport=6|postgresql.conf:1: the file begins with a byte order mark!",
                 "port\u00c2\u00a0= 6|postgresql.conf:1: the name of the setting: it has a no-break space (U+00A0), as is common in text copied from a web page!",
-                "#\\narchive_command = \u00e2\u0080\u0098cp %p\u00e2\u0080\u0099|postgresql.conf:2: syntax error: it has a typographic quote (U+2018), as is common in text copied from a web page!",
+                "#\\narchive_command = \u00e2\u0080\u0098cp %p\u00e2\u0080\u0099|postgresql.conf:2: syntax error: it has a left single quotation mark (U+2018), as is common in text copied from a web page!",
                 "archive_command = tidemark archive-push|postgresql.conf:1: syntax error!",
                 "work_mem = 1.5GB|postgresql.conf:1: syntax error!",
                 "work_mem =|postgresql.conf:1: syntax error!",

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.keys.vault;
 
 import io.tidemark.kmip.text.SecretText;
+import io.tidemark.kmip.text.UnusableFile;
 import io.tidemark.pipeline.base.config.PrivateFile;
 import io.tidemark.pipeline.base.failure.KeysFailed;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +49,8 @@ final class VaultToken {
                 token[i] = (byte) line[start + i];
             }
             return token;
-        } catch (CharacterCodingException noText) {
-            throw new KeysFailed("token file " + file + " is not text in UTF-8 or UTF-16", noText);
+        } catch (UnusableFile noText) {
+            throw new KeysFailed("token file " + file + ": " + noText.getMessage(), noText.hint(), noText);
         } finally {
             Arrays.fill(content, (byte) 0);
             Arrays.fill(line, '\0');

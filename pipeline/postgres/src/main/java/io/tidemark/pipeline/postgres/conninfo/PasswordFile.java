@@ -31,10 +31,12 @@ public final class PasswordFile {
         }
         requireClosed();
         List<String> lines = TextLines.of(file, "password file");
-        for (String line : lines) {
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
             List<String> fields = line.startsWith("#") ? List.of() : fields(line);
             if (fit(fields, host, database, user)) {
-                return Optional.of(unescaped(fields.get(4))).filter(password -> !password.isEmpty());
+                return Optional.of(TextLines.decoded(unescaped(fields.get(4)), file + ":" + (i + 1)))
+                        .filter(password -> !password.isEmpty());
             }
         }
         if (TextLines.beginWithMark(lines) && fit(fields(lines.get(0).substring(1)), host, database, user)) {

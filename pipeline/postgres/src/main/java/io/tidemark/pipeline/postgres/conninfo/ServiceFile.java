@@ -111,6 +111,6 @@ final class ServiceFile {
             throw new UsageError(where + ": " + keyword
                     + " begins with a space or a quote, which libpq treats as part of the value in this file");
         }
-        values.putIfAbsent(keyword, value);
+        values.computeIfAbsent(keyword, first -> TextLines.decoded(value, where));
     }
 }

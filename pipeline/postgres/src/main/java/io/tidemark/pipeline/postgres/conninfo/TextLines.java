@@ -1,26 +1,23 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
+import io.tidemark.kmip.text.SavedText;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.file.WholeFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads the lines of a file as libpq does. For libpq, lines are bytes that end with a line feed, and comments may have any
- * encoding. So each line is decoded on its own: as UTF-8 or, if that fails, as Latin-1.
+ * Reads the lines of a file as libpq does. For libpq, lines are bytes that end with a line feed: a byte order mark has no meaning, and
+ * comments may have any encoding.
  */
 final class TextLines {
     private static final int MOST_BYTES = 1 << 20;
-    private static final String BYTE_ORDER_MARK = "\ufeff";
 
     private TextLines() {}
 
@@ -44,29 +41,22 @@ final class TextLines {
         } catch (IOException e) {
             throw new UsageError(what + " " + file + " cannot be read: " + e.getMessage(), e);
         }
-        List<String> lines = new ArrayList<>();
-        int start = 0;
-        for (int i = 0; i <= bytes.length; i++) {
-            if (i == bytes.length || bytes[i] == '\n') {
-                lines.add(decoded(ByteBuffer.wrap(bytes, start, i - start)));
-                start = i + 1;
-            }
-        }
+        String text = new String(bytes, StandardCharsets.UTF_8);
         Arrays.fill(bytes, (byte) 0);
-        return lines;
+        return List.of(text.split("\n", -1));
     }
 
-    private static String decoded(ByteBuffer line) {
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(line.slice()).toString();
-        } catch (CharacterCodingException e) {
-            return StandardCharsets.ISO_8859_1.decode(line).toString();
+    /** Returns a value that will be used. Our client sends UTF-8, so the server would get other bytes than it gets from libpq. */
+    static String decoded(String value, String where) {
+        if (value.indexOf(SavedText.REPLACED) >= 0) {
+            throw new UsageError(where + ": the value has bytes that are not UTF-8", "use a value in UTF-8");
         }
+        return value;
     }
 
     /** Whether the first line begins with an editor's byte order mark, which libpq takes for a part of that line. */
     static boolean beginWithMark(List<String> lines) {
-        return lines.get(0).startsWith(BYTE_ORDER_MARK);
+        return lines.get(0).startsWith(SavedText.MARK);
     }
 
     /** Returns a hint for removing a byte order mark. */

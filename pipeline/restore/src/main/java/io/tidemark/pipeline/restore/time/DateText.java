@@ -5,8 +5,6 @@ import java.time.LocalDate;
 import java.time.Month;
 import java.time.MonthDay;
 import java.time.format.TextStyle;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -77,8 +75,8 @@ record DateText(@Nullable UnaryOperator<LocalDate> found, String rest) {
         }
         date = YEAR_LAST.matcher(text);
         if (date.find()) {
-            LocalDate day = yearLast(date);
-            return new DateText(today -> day, without(text, date));
+            throw new DateTimeException("'" + date.group()
+                    + "' has the day first for some, and the month for others: write year-month-day");
         }
         date = DAYS_AGO.matcher(text);
         if (date.find()) {
@@ -109,34 +107,6 @@ record DateText(@Nullable UnaryOperator<LocalDate> found, String rest) {
             case "yesterday" -> 1;
             default -> -1;
         };
-    }
-
-    /**
-     * Reads a date with the year at the end. Some countries write the day first, others the month. So a date is accepted only
-     * if there is one way to read it.
-     */
-    private static LocalDate yearLast(Matcher date) {
-        int first = number(date, 1);
-        int second = number(date, 3);
-        int year = number(date, 4);
-        if (date.group(4).length() != 4) {
-            throw new DateTimeException("'" + date.group() + "' can be read in several ways: write year-month-day");
-        }
-        List<LocalDate> readings = new ArrayList<>();
-        if (second <= 12) {
-            readings.add(LocalDate.of(year, second, first));
-        }
-        if (first <= 12 && first != second) {
-            readings.add(LocalDate.of(year, first, second));
-        }
-        if (readings.size() != 1) {
-            throw new DateTimeException("'" + date.group() + "' "
-                    + (readings.isEmpty()
-                            ? "is not a date"
-                            : "is " + readings.get(0) + " for some and " + readings.get(1)
-                                    + " for others: write the one that you mean in this form"));
-        }
-        return readings.get(0);
     }
 
     private static DateText ofMonth(String name, int day, @Nullable String year, String rest) {
@@ -172,7 +142,7 @@ record DateText(@Nullable UnaryOperator<LocalDate> found, String rest) {
     /** Removes the date, and commas and small words around it. */
     private static String without(String text, Matcher found) {
         return (text.substring(0, found.start()) + ' ' + text.substring(found.end()))
-                .replaceAll("(?i)(?:^| )(?:at|on|um)(?= |$)", " ")
+                .replaceAll("(?i)(?:^| )(?:at|on)(?= |$)", " ")
                 .replaceAll("[, ]*(?: |$)", " ")
                 .replaceAll("^[ :]+", "")
                 .strip();

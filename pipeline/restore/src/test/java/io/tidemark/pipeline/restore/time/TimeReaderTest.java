@@ -98,8 +98,6 @@ final class TimeReaderTest {
                 "a web page, narrow no-break | Dec 23, 2026, 11:00:10\u202fPM         | 2026-12-23T22:00:10Z",
                 "JavaScript                  | Wed Dec 23 2026 23:00:10 GMT+0100 (Central European Standard Time) | 2026-12-23T22:00:10Z",
                 "Java                        | 2026-12-23T23:00:10+01:00[Europe/Berlin] | 2026-12-23T22:00:10Z",
-                "a German form               | 23.12.2026 23:00                       | 2026-12-23T22:00:00Z",
-                "an American form            | 12/23/2026 11:00 PM                    | 2026-12-23T22:00:00Z",
                 "the label of a backup       | 20261223T230010Z                       | 2026-12-23T23:00:10Z",
                 "one digit, a comma          | 2026-12-23 9:00:10,5+01                | 2026-12-23T08:00:10.5Z",
                 "copied with its quotes      | “2026-12-23 23:00:10 GMT”              | 2026-12-23T23:00:10Z"
@@ -156,12 +154,12 @@ final class TimeReaderTest {
                         .contains("\"2026-03-29 02:30:00+01:00\" or \"2026-03-29 02:30:00+02:00\""));
     }
 
-    @Test
-    void dateThatPeopleReadDifferently_isRefusedWithBothReadings() {
-        assertThatThrownBy(() -> read("03/04/2026 12:00"))
+    @ParameterizedTest
+    @ValueSource(strings = {"03/04/2026 12:00", "23.12.2026 23:00", "12/23/2026 11:00 PM"})
+    void dateOfNumbersWithTheYearLast_isRefused(String text) {
+        assertThatThrownBy(() -> read(text))
                 .isInstanceOf(UsageError.class)
-                .hasMessageContaining("2026-04-03")
-                .hasMessageContaining("2026-03-04");
+                .hasMessageContaining("write year-month-day");
     }
 
     @ParameterizedTest

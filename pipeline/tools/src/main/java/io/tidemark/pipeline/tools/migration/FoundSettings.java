@@ -1,12 +1,13 @@
 package io.tidemark.pipeline.tools.migration;
 
-import io.tidemark.pipeline.base.config.reading.ForeignEncoding;
+import io.tidemark.kmip.text.SavedText;
 import io.tidemark.pipeline.base.failure.SystemWords;
 import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.host.ShellLine;
 import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -167,11 +168,8 @@ final class FoundSettings {
                 .filter(file -> VARIABLE.matcher(file.getFileName().toString()).matches())
                 .toList();
         for (Path file : variables) {
-            String value = ForeignEncoding.anybodys(bytes(file))
-                    .lines()
-                    .findFirst()
-                    .orElse("")
-                    .stripTrailing();
+            String value =
+                    SavedText.of(bytes(file)).lines().findFirst().orElse("").stripTrailing();
             SettingPlace place = new SettingPlace(file.toString(), 0, SettingPlace.Form.WHOLE_FILE);
             variable(new ToolSetting(place, "", file.getFileName().toString(), value));
         }
@@ -185,8 +183,8 @@ final class FoundSettings {
     }
 
     private boolean file(Path file, byte[] bytes) throws IOException {
-        String text = ForeignEncoding.anybodys(bytes);
-        SettingPlace.Form form = ForeignEncoding.isUtf16(bytes)
+        String text = SavedText.of(bytes);
+        SettingPlace.Form form = !SavedText.charset(bytes).equals(StandardCharsets.UTF_8)
                 ? SettingPlace.Form.HIDDEN
                 : text.contains("\r\n") ? SettingPlace.Form.WORD_IN_LINE : SettingPlace.Form.REST_OF_LINE;
         if (text.lines().map(String::strip).allMatch(IniText::isNothing)) {
@@ -233,6 +231,11 @@ final class FoundSettings {
     }
 
     private void put(Tool tool, ToolSetting setting) {
+        if (setting.value().indexOf(SavedText.REPLACED) >= 0) {
+            throw new UsageError(
+                    setting.place() + ": " + setting.name() + " has bytes that are not UTF-8",
+                    "import a copy that is saved as UTF-8, for example with iconv");
+        }
         settings.computeIfAbsent(tool, none -> new ArrayList<>()).add(setting);
     }
 

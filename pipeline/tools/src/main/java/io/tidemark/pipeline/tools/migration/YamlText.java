@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.tools.migration;
 
-import io.tidemark.pipeline.base.config.reading.Tabs;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ final class YamlText {
 
     static YamlText read(String text, Path file, SettingPlace.Form form) {
         YamlText yaml = new YamlText(file, form);
-        yaml.read(text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : Tabs.asBlanks(text));
+        yaml.read(text);
         return yaml;
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.base.config.reading;
 
+import io.tidemark.kmip.text.SavedText;
 import io.tidemark.pipeline.base.config.Configuration;
 import io.tidemark.pipeline.base.config.EffectiveConfiguration;
 import io.tidemark.pipeline.base.config.HostFiles;
@@ -11,9 +12,6 @@ import io.tidemark.pipeline.base.failure.UsageError;
 import io.tidemark.pipeline.base.file.WholeFile;
 import io.tidemark.pipeline.base.host.OwnFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -120,9 +118,7 @@ public final class ConfigurationReader {
             if (Files.size(file) > MOST_BYTES) {
                 throw new UsageError("configuration file " + file + " is longer than " + MOST_BYTES + " bytes");
             }
-            String text = decode(file, WholeFile.SMALL.bytes(file));
-            boolean marked = text.startsWith("\ufeff");
-            return new EffectiveConfiguration.Text(file.toString(), marked ? text.substring(1) : text);
+            return new EffectiveConfiguration.Text(file.toString(), SavedText.of(WholeFile.SMALL.bytes(file)));
         } catch (NoSuchFileException e) {
             if (!named.isEmpty()) {
                 throw new UsageError(
@@ -136,17 +132,6 @@ public final class ConfigurationReader {
             throw new UsageError("the configuration file's name is not a valid path: " + e.getReason(), e);
         } catch (IOException e) {
             throw new UsageError("the configuration file cannot be read: " + e, e);
-        }
-    }
-
-    private static String decode(Path file, byte[] bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return ForeignEncoding.read(file, bytes);
         }
     }
 

@@ -149,7 +149,6 @@ final class GivenValues implements SettingValues {
     /** Returns whether the text begins or ends with an invisible character or a typographic quote, as copied text may. */
     private static boolean hasStrayEnds(String text) {
         return !text.isEmpty()
-                && (text.charAt(0) > 0x7f || text.charAt(text.length() - 1) > 0x7f)
                 && (StrayCharacter.is(text.charAt(0)) || StrayCharacter.is(text.charAt(text.length() - 1)));
     }
 

@@ -23,7 +23,7 @@ final class UnknownSetting {
             return one.key() + " is not a setting itself; it is followed by a name that you choose, and below that: "
                     + String.join(", ", Settings.below(with(key, key.size(), "name")));
         }
-        String colon = YamlProblem.isGlued(one.text()) ? "a space is missing after the colon; " : "";
+        String colon = one.text().matches("[a-z0-9-]+:[^ ].*") ? "a space is missing after the colon; " : "";
         return colon + one.key() + " is not a setting itself; below it: " + String.join(", ", below);
     }
 

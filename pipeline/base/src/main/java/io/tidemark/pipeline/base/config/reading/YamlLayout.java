@@ -68,10 +68,9 @@ record YamlLayout(String text, boolean lacksLastEnd) {
         return root().flatMap(root -> remove(root, key, 0, kept)).orElse(this);
     }
 
-    /** The parser refuses tabs. Blanks in their place keep all positions. */
     private Optional<Node> root() {
         try {
-            return new Compose(LoadSettings.builder().build()).composeString(Tabs.asBlanks(text));
+            return new Compose(LoadSettings.builder().build()).composeString(text);
         } catch (YamlEngineException invalid) {
             return Optional.empty();
         }
@@ -149,13 +148,34 @@ record YamlLayout(String text, boolean lacksLastEnd) {
     private String comments(int from, int to, Kept kept) {
         StringBuilder comments = new StringBuilder();
         for (String line : text.substring(from, to).split("(?<=\n)", -1)) {
-            String value = ForeignEncoding.withoutComment(line);
+            String value = withoutComment(line);
             if (value.length() < line.length() && (value.isBlank() || kept == Kept.ALL_COMMENTS)) {
                 comments.append(line, 0, line.length() - line.stripLeading().length())
                         .append(line.substring(value.length()));
             }
         }
         return comments.toString();
+    }
+
+    /**
+     * Returns the line up to its comment. A comment begins with a {@code #} that is at the start or after a blank, and not in
+     * quotes.
+     */
+    private static String withoutComment(String line) {
+        char quote = 0;
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            boolean begins = i == 0 || line.charAt(i - 1) == ' ' || line.charAt(i - 1) == '\t';
+            if (quote == 0 && c == '#' && begins) {
+                return line.substring(0, i);
+            }
+            if (quote == 0 && (c == '"' || c == '\'') && (begins || "[{,:".indexOf(line.charAt(i - 1)) >= 0)) {
+                quote = c;
+            } else if (c == quote) {
+                quote = 0;
+            }
+        }
+        return line;
     }
 
     private YamlLayout set(Node node, List<String> key, String scalar) {
@@ -174,8 +194,7 @@ record YamlLayout(String text, boolean lacksLastEnd) {
         // A value on several lines may have a comment behind its | or >.
         String first = text.substring(start, Math.max(start, Math.min(end, endOfLine(start))));
         String comment = isBlock(node)
-                ? first.substring(
-                        ForeignEncoding.withoutComment(first).stripTrailing().length())
+                ? first.substring(withoutComment(first).stripTrailing().length())
                 : "";
         return replaced(start, end, (start == end ? " " : "") + inBraces(key, scalar) + comment);
     }

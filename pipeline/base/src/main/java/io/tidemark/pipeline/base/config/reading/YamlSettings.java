@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.base.config.reading;
 
+import io.tidemark.kmip.text.SavedText;
 import io.tidemark.pipeline.base.config.SettingOrigin;
 import io.tidemark.pipeline.base.config.StrayCharacter;
 import java.util.ArrayDeque;
@@ -80,7 +81,7 @@ final class YamlSettings {
     /** Returns the values before the first syntax error. This error and all others are added to {@code faults}. */
     static List<Given> read(String text, String file, Faults faults) {
         YamlSettings reader = new YamlSettings(file, faults);
-        reader.read(text.indexOf('\t') < 0 ? text : Tabs.asBlanks(text));
+        reader.read(text);
         return reader.given;
     }
 
@@ -95,10 +96,14 @@ final class YamlSettings {
         } catch (MarkedYamlEngineException e) {
             // Do not use the exception's message: it quotes the file, which may contain secrets.
             int line = e.getProblemMark().map(Mark::getLine).orElse(0) + 1;
-            YamlProblem problem = YamlProblem.of(text, line, e.getProblem());
-            faults.add(SettingOrigin.file(file, problem.line()), problem.what());
+            faults.add(
+                    SettingOrigin.file(file, line),
+                    "is not valid YAML: " + e.getProblem()
+                            + "; check the indentation, the quotes and the space after each colon, here and in the line before");
         } catch (YamlEngineException e) {
-            faults.add(SettingOrigin.file(file, 1), "is not valid YAML: it holds a character that YAML does not allow");
+            faults.add(
+                    SettingOrigin.file(file, 1),
+                    "is not valid YAML: it holds a character that YAML does not allow; save the file as UTF-8");
         }
     }
 
@@ -162,13 +167,17 @@ final class YamlSettings {
     private boolean scalar(ScalarEvent scalar, int line) {
         Level level = levels.peek();
         SettingOrigin here = SettingOrigin.file(file, line);
+        if (scalar.getValue().indexOf(SavedText.REPLACED) >= 0) {
+            faults.add(here, "has bytes that are not UTF-8: save the file as UTF-8, for example with iconv");
+            return false;
+        }
         if (level == null) {
             // The parser reports an empty document as one empty scalar.
             if (!isNothing(scalar)) {
                 faults.add(
                         here,
                         StrayCharacter.in(scalar.getValue())
-                                .map(YamlProblem::copied)
+                                .map(YamlSettings::copied)
                                 .orElse("expected a mapping of settings"));
             }
             return isNothing(scalar);
@@ -193,9 +202,9 @@ final class YamlSettings {
 
     private boolean key(Level level, String key, SettingOrigin here) {
         level.key = key;
-        Optional<String> stray = isAscii(key) ? Optional.empty() : StrayCharacter.in(key);
+        Optional<String> stray = StrayCharacter.in(key);
         if (stray.isPresent()) {
-            faults.add(here, YamlProblem.copied(stray.get()));
+            faults.add(here, copied(stray.get()));
             return false;
         }
         if (key.isEmpty() || key.indexOf('.') >= 0) {
@@ -208,13 +217,8 @@ final class YamlSettings {
         return true;
     }
 
-    private static boolean isAscii(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) > 0x7f) {
-                return false;
-            }
-        }
-        return true;
+    private static String copied(String stray) {
+        return "has " + stray + ", as is common in text copied from a web page: retype the spaces and quotes";
     }
 
     private static boolean isNothing(ScalarEvent scalar) {

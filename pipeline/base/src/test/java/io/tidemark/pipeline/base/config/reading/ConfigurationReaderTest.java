@@ -452,7 +452,7 @@ final class ConfigurationReaderTest {
         Files.write(file, new byte[] {'a', ':', ' ', (byte) 0xff, '\n'});
 
         assertThatThrownBy(() -> ConfigurationReader.read(file.toString(), List.of(), NO_ENVIRONMENT, directory))
-                .hasMessageContaining("is not UTF-8 in line 1");
+                .hasMessageContaining("tidemark.yaml:1: has bytes that are not UTF-8");
     }
 
     @Test
