@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.keys.vault;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The version of the KV store at the configured mount. Only version 2 has the condition {@code cas}, which creates a key
@@ -23,16 +21,16 @@ enum MountVersion {
     }
 
     /** Reads an answer with status 200. Empty if it does not describe a mount. */
-    static Optional<MountVersion> read(VaultAnswer answer, String mount) {
-        Facts facts = new Facts();
-        JsonBytes.read(answer.body(), facts);
-        String path = facts.path;
-        if (facts.type.isEmpty() || path == null) {
+    static Optional<MountVersion> read(KeyVersion answer, String mount) {
+        String type = answer.text("data.type");
+        String path = answer.text("data.path");
+        if (type.isEmpty() || path.isEmpty()) {
             return Optional.empty();
         }
         // "generic" is the old name of version 1.
-        boolean isKeyValueStore = facts.type.equals("kv") || facts.type.equals("generic");
-        return Optional.of(isKeyValueStore && isSamePlace(mount, path) ? of(facts.version) : UNKNOWN);
+        boolean isKeyValueStore = type.equals("kv") || type.equals("generic");
+        return Optional.of(
+                isKeyValueStore && isSamePlace(mount, path) ? of(answer.text("data.options.version")) : UNKNOWN);
     }
 
     private static MountVersion of(String version) {
@@ -52,29 +50,5 @@ enum MountVersion {
         String asked = "/" + mount + "/";
         String said = "/" + path + (path.endsWith("/") ? "" : "/");
         return asked.endsWith(said) || said.endsWith(asked);
-    }
-
-    private static final class Facts implements JsonBytes.Values {
-        private String type = "";
-        private @Nullable String path;
-        private String version = "";
-
-        @Override
-        public void string(String name, byte[] value) {
-            String text = new String(value, StandardCharsets.UTF_8);
-            switch (name) {
-                case "data.type" -> type = text;
-                case "data.path" -> path = text;
-                case "data.options.version" -> version = text;
-                default -> {}
-            }
-        }
-
-        @Override
-        public void word(String name, String value) {
-            if (name.equals("data.options.version")) {
-                version = value;
-            }
-        }
     }
 }

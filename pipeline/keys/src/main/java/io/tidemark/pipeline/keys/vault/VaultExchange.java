@@ -1,15 +1,18 @@
 package io.tidemark.pipeline.keys.vault;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundInvoker;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.proxy.HttpProxyHandler;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
@@ -20,20 +23,17 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
 
 /**
  * Sends one request over a new connection. Keys are fetched rarely, and a connection that was kept might have been cut in the
- * meantime. The buffers are not pooled, so that memory that held a key is not used for something else.
+ * meantime.
  */
 final class VaultExchange {
-    private static final int MOST_LINE_BYTES = 4096;
     private static final int MOST_HEADER_BYTES = 16_384;
-    private static final int MOST_CHUNK_BYTES = 8192;
 
     private final Supplier<Bootstrap> connecting;
     private final VaultPlace place;
@@ -63,75 +63,87 @@ final class VaultExchange {
             Duration connectTimeout) {
         return Mono.create(sink -> {
             AnswerHandler answers = new AnswerHandler(place.authority(), sink);
-            Consumer<Channel> handlers = proxy == null || tls == null
-                    ? channel -> addHandlers(channel, tls, answers)
-                    : channel -> channel.pipeline().addLast(new ProxyTunnel(proxy, place, sink::error, () -> {
-                        addHandlers(channel, tls, answers);
-                        begin(channel, tls, request, sink);
-                    }));
-            ChannelFuture connected = bootstrap(handlers)
+            InetSocketAddress peer = new InetSocketAddress(address, proxy == null ? place.port() : proxy.port());
+            HttpProxyHandler tunnel = proxy == null ? null : tunnel(proxy, peer);
+            ChannelFuture connected = bootstrap(tunnel, answers)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
-                    .connect(new InetSocketAddress(address, proxy == null ? place.port() : proxy.port()));
-            MonoSink<VaultAnswer> closing = sink.onDispose(() -> close(connected.channel()));
-            connected.addListener(done -> {
-                if (!done.isSuccess()) {
-                    closing.error(
-                            proxy == null
-                                    ? unreachable(done.cause())
-                                    : ProxyTunnel.failure(proxy, place, SystemWords.of(done.cause())));
-                } else if (tls == null) {
-                    send(connected.channel(), request, closing);
-                } else if (proxy == null) {
-                    begin(connected.channel(), tls, request, closing);
-                }
-            });
+                    .connect(proxy == null ? peer : InetSocketAddress.createUnresolved(place.host(), place.port()));
+            Channel channel = connected.channel();
+            var unused = sink.onDispose(() -> close(channel));
+
+            Function<Throwable, KeysFailed> away =
+                    cause -> proxy == null ? unreachable(cause) : unreachable(proxy, cause);
+            Runnable send = () -> then(channel.writeAndFlush(request.http()), () -> {}, away, answers);
+            // The request is sent only after the server's certificate was checked.
+            Runnable secure = tls == null
+                    ? send
+                    : () -> then(handshake(channel, tls), send, cause -> VaultTls.failure(place, tls, cause), answers);
+            then(
+                    connected,
+                    tunnel == null ? secure : () -> then(tunnel.connectFuture(), secure, away, answers),
+                    away,
+                    answers);
         });
     }
 
-    private Bootstrap bootstrap(Consumer<Channel> handlers) {
+    private static void then(
+            Future<?> step, Runnable next, Function<Throwable, KeysFailed> failure, AnswerHandler answers) {
+        step.addListener(done -> {
+            if (done.isSuccess()) {
+                next.run();
+            } else {
+                answers.fail(failure.apply(done.cause()));
+            }
+        });
+    }
+
+    private static HttpProxyHandler tunnel(HttpProxy proxy, InetSocketAddress address) {
+        HttpProxy.Login login = proxy.login();
+        HttpProxyHandler tunnel = login == null
+                ? new HttpProxyHandler(address)
+                : new HttpProxyHandler(address, login.user(), login.password());
+        // The caller has a time limit for the whole exchange.
+        tunnel.setConnectTimeoutMillis(0);
+        return tunnel;
+    }
+
+    private Bootstrap bootstrap(@Nullable HttpProxyHandler tunnel, AnswerHandler answers) {
         return connecting
                 .get()
-                .option(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
+                .disableResolver()
+                .option(ChannelOption.ALLOCATOR, new WipingAllocator())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        handlers.accept(channel);
+                        if (tunnel != null) {
+                            channel.pipeline().addLast(tunnel);
+                        }
+                        channel.pipeline()
+                                .addLast("http", new HttpRequestEncoder())
+                                .addLast(new HttpResponseDecoder(
+                                        new HttpDecoderConfig().setMaxHeaderSize(MOST_HEADER_BYTES)))
+                                .addLast(new HttpObjectAggregator(AnswerHandler.MOST_BODY_BYTES), answers);
                     }
                 });
     }
 
-    /** Handlers in order: TLS, HTTP, the answer. */
-    private void addHandlers(Channel channel, @Nullable KmipTls tls, AnswerHandler answers) {
-        if (tls != null) {
-            channel.pipeline().addLast("tls", tls.newHandler(channel.alloc(), place.host(), place.port(), tasks));
-        }
-        channel.pipeline()
-                .addLast("http", new HttpResponseDecoder(MOST_LINE_BYTES, MOST_HEADER_BYTES, MOST_CHUNK_BYTES))
-                .addLast("answer", answers);
+    private Future<Channel> handshake(Channel channel, KmipTls tls) {
+        SslHandler handler = tls.newHandler(channel.alloc(), place.host(), place.port(), tasks);
+        channel.pipeline().addBefore("http", "tls", handler);
+        return handler.handshakeFuture();
     }
 
-    /** Sends the request only after the server's certificate was checked. */
-    private void begin(Channel channel, KmipTls tls, VaultRequest request, MonoSink<VaultAnswer> sink) {
-        channel.pipeline().get(SslHandler.class).handshakeFuture().addListener(done -> {
-            if (done.isSuccess()) {
-                send(channel, request, sink);
-            } else {
-                sink.error(VaultTls.failure(place, tls, done.cause()));
-            }
-        });
-    }
-
-    private void send(Channel channel, VaultRequest request, MonoSink<VaultAnswer> sink) {
-        ByteBuf out = request.encode(channel.alloc());
-        out.retain();
-        channel.writeAndFlush(out).addListener(done -> {
-            VaultRequest.wipe(out);
-            out.release();
-            if (!done.isSuccess()) {
-                sink.error(unreachable(done.cause()));
-            }
-        });
+    private KeysFailed unreachable(HttpProxy proxy, Throwable cause) {
+        return new KeysFailed(
+                Reason.UNREACHABLE,
+                "no connection to " + place.authority() + " through " + proxy + ": "
+                        + SystemWords.of(cause)
+                                .replaceFirst(".* => [^ ]+, ", "")
+                                .replace("status:", "it answers with status")
+                                .replaceAll("[^ -~]", "?"),
+                HttpProxy.HINT,
+                null);
     }
 
     private KeysFailed unreachable(Throwable cause) {

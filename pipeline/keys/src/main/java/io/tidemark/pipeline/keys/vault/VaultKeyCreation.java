@@ -2,14 +2,14 @@ package io.tidemark.pipeline.keys.vault;
 
 import static io.tidemark.pipeline.base.control.Await.await;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonPrimitive;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.base.failure.KeysFailed;
 import io.tidemark.pipeline.base.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.keys.provider.KeyCreator.Outcome;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,34 +82,14 @@ final class VaultKeyCreation {
      * because Vault then demands the right {@code update}. Every token may ask for its own rights.
      */
     private boolean mayCreateOnly(KeyReference reference) {
-        // Of all characters that a path may have, only the backslash and the quotation mark have a meaning in JSON.
-        String path = place.mount() + "/data/"
-                + String.valueOf(reference.key()).replace("\\", "\\\\").replace("\"", "\\\"");
-        byte[] body = ("{\"paths\":[\"" + path + "\"]}").getBytes(StandardCharsets.UTF_8);
+        JsonPrimitive path = new JsonPrimitive(place.mount() + "/data/" + reference.key());
+        byte[] body = ("{\"paths\":[" + path + "]}").getBytes(StandardCharsets.UTF_8);
         return await(session.ask(
                         token -> VaultRequest.post(place, "/v1/sys/capabilities-self", token, body.clone()),
-                        (answer, read, told) -> answer.status() == 200 && Capabilities.areToCreateOnly(answer))
+                        (answer, read, told) -> answer.status() == 200
+                                && read.at("data.capabilities") instanceof JsonArray rights
+                                && rights.contains(new JsonPrimitive("create"))
+                                && !rights.contains(new JsonPrimitive("update")))
                 .onErrorReturn(KeysFailed.class, false));
-    }
-
-    /** Collects the rights in the answer. */
-    private static final class Capabilities implements JsonBytes.Values {
-        private final Set<String> all = new HashSet<>();
-
-        static boolean areToCreateOnly(VaultAnswer answer) {
-            Capabilities capabilities = new Capabilities();
-            JsonBytes.read(answer.body(), capabilities);
-            return capabilities.all.contains("create") && !capabilities.all.contains("update");
-        }
-
-        @Override
-        public void string(String name, byte[] value) {
-            if (name.equals("data.capabilities[]")) {
-                all.add(new String(value, StandardCharsets.UTF_8));
-            }
-        }
-
-        @Override
-        public void word(String name, String value) {}
     }
 }

@@ -193,7 +193,7 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
         return session.ask(
                         token -> VaultRequest.get(place, "/v1/auth/token/lookup-self", token),
                         (answer, read, told) ->
-                                new Report(answer.serverCertificates(), null, TokenLookup.read(answer, told)))
+                                new Report(answer.serverCertificates(), null, TokenLookup.read(answer, read, told)))
                 .onErrorMap(KeysFailed.class, refusals::of);
     }
 
@@ -234,7 +234,7 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
                 token -> VaultRequest.get(place, MountVersion.path(place.mount()), token), (answer, read, told) -> {
                     return switch (answer.status()) {
                         case 200 ->
-                            MountVersion.read(answer, place.mount())
+                            MountVersion.read(read, place.mount())
                                     .orElseThrow(
                                             () -> refusals.notVaults(answer, "no type or path of the mount", null));
                         case 400, 401, 403, 404, 405 -> MountVersion.UNKNOWN;
