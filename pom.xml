@@ -35,11 +35,14 @@
 
     <aws.version>2.61.4</aws.version>
     <azure-blob.version>12.37.2</azure-blob.version>
+    <azure-core.version>1.62.0</azure-core.version>
+    <azure-json.version>1.5.1</azure-json.version>
+    <azure-identity.version>1.19.1</azure-identity.version>
     <google-storage.version>v1-rev20260524-2.0.0</google-storage.version>
     <google-api-client.version>2.9.2</google-api-client.version>
     <google-auth.version>1.58.0</google-auth.version>
     <google-http.version>2.2.0</google-http.version>
-    <protobuf.version>4.33.6</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
     <j2objc.version>3.1</j2objc.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -56,8 +59,8 @@
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
-    <micrometer.version>1.17.3</micrometer.version>
-    <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <jspecify.version>1.0.1</jspecify.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -362,10 +365,41 @@
         <artifactId>azure-storage-blob</artifactId>
         <version>${azure-blob.version}</version>
         <exclusions>
-          <!-- brings reactor-netty and another Netty; requests use Java's own HTTP client -->
+          <!-- brings reactor-netty and native TLS libraries; requests use Java's own HTTP client -->
           <exclusion>
             <groupId>com.azure</groupId>
             <artifactId>azure-core-http-netty</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- Azure's libraries ask for different versions of these two. -->
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-core</artifactId>
+        <version>${azure-core.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-json</artifactId>
+        <version>${azure-json.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-identity</artifactId>
+        <version>${azure-identity.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.azure</groupId>
+            <artifactId>azure-core-http-netty</artifactId>
+          </exclusion>
+          <!-- for tokens that are kept on a desktop -->
+          <exclusion>
+            <groupId>com.microsoft.azure</groupId>
+            <artifactId>msal4j-persistence-extension</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>net.java.dev.jna</groupId>
+            <artifactId>jna-platform</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

@@ -65,7 +65,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <!-- An installation has these five, and what they bring, in lib/cloud; see StoreLibraries. -->
+    <!-- An installation has these six, and what they bring, in lib/cloud; see StoreLibraries. -->
     <dependency>
       <groupId>org.apache.sshd</groupId>
       <artifactId>sshd-core</artifactId>
@@ -77,6 +77,10 @@
     <dependency>
       <groupId>com.azure</groupId>
       <artifactId>azure-storage-blob</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.azure</groupId>
+      <artifactId>azure-identity</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.apis</groupId>

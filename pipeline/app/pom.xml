@@ -12,7 +12,7 @@
   <properties>
     <unit.forks>2</unit.forks>
     <!-- The beginnings of the groups whose jars only some stores need: Azure, Google Cloud, SFTP, and shares without hard links. -->
-    <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,io.grpc,io.opencensus,org.apache.sshd,net.java.dev.jna</cloud.groups>
+    <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,com.microsoft.azure,io.grpc,io.opencensus,org.apache.sshd,net.java.dev.jna</cloud.groups>
     <!-- The jars that only the plugin for CloudNativePG needs. -->
     <plugin.artifacts>plugin,grpc-core,grpc-netty,grpc-stub,grpc-util,perfmark-api,netty-codec-socks</plugin.artifacts>
     <!-- The installed product: lib/ has the jars, and share/man the manual pages. The launcher looks for it here. -->

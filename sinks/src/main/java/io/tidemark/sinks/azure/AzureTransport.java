@@ -60,13 +60,13 @@ final class AzureTransport implements HttpClient {
                                         DateTimeRfc1123.toRfc1123String(
                                                 clock.instant().atOffset(ZoneOffset.UTC))),
                         request -> AzureProof.isDownload(given)
-                                ? http.stream(converted(request))
-                                : http.send(converted(request)))
+                                ? http.stream(converted(request).build())
+                                : http.send(converted(request).build()))
                 .flatMap(answer -> AzureProof.proven(given, answer))
                 .map(answer -> new Received(given, answer));
     }
 
-    private static java.net.http.HttpRequest converted(HttpRequest request) {
+    static java.net.http.HttpRequest.Builder converted(HttpRequest request) {
         var builder =
                 java.net.http.HttpRequest.newBuilder(URI.create(request.getUrl().toString()));
         long length = 0;
@@ -78,13 +78,11 @@ final class AzureTransport implements HttpClient {
             }
         }
         return builder.method(
-                        request.getHttpMethod().toString(),
-                        Http.body(length == 0 ? Flux.empty() : request.getBody(), length))
-                .build();
+                request.getHttpMethod().toString(), Http.body(length == 0 ? Flux.empty() : request.getBody(), length));
     }
 
     /** An answer in the form that the SDK reads. */
-    private static final class Received extends HttpResponse {
+    static final class Received extends HttpResponse {
         private final Http.Answer answer;
         private final HttpHeaders headers = new HttpHeaders();
 

@@ -56,7 +56,9 @@ public record CloudSettings(
         SAS,
         /** Azure exchanges a token that Kubernetes puts into a file. */
         WORKLOAD,
-        /** Google's file in JSON, for a service account or for workload identity federation. */
+        /** Azure's variables name an application, and its secret or certificate. */
+        SERVICE_PRINCIPAL,
+        /** One of Google's credentials files in JSON. */
         CREDENTIALS_FILE,
         /** The metadata service of the machine or pod gives tokens. */
         METADATA,

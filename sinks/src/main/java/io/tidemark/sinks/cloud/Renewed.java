@@ -25,18 +25,14 @@ public final class Renewed {
     private Instant renewal = Instant.MIN;
     private Instant end = Instant.MIN;
 
-    /**
-     * @param life how long it is valid from now
-     * @param end when it expires, if the service says that too. The earlier of the two counts, because a service may take a token from its cache and state its whole life
-     */
-    public record Credential(
-            String value, Duration life, @Nullable Instant end) {
-        public Credential(String value, Duration life) {
-            this(value, life, null);
-        }
-
-        private Duration left(Instant now) {
-            return end == null || end.isAfter(now.plus(life)) ? life : Duration.between(now, end);
+    /** @param life how long it is valid from now */
+    public record Credential(String value, Duration life) {
+        /** @param end by the system's clock, which the libraries of Azure and Google use */
+        public static Credential until(String value, Instant end) {
+            if (!value.matches("[!-~]+")) {
+                throw new IllegalArgumentException("the answer has no token");
+            }
+            return new Credential(value, Duration.between(Clock.systemUTC().instant(), end));
         }
 
         @Override
@@ -105,8 +101,8 @@ public final class Renewed {
         Instant now = clock.instant();
         running = null;
         value = credential.value();
-        renewal = now.plusMillis(credential.left(now).toMillis() / 2);
-        end = now.plus(credential.left(now)).minus(MARGIN);
+        renewal = now.plusMillis(credential.life().toMillis() / 2);
+        end = now.plus(credential.life()).minus(MARGIN);
         return credential.value();
     }
 

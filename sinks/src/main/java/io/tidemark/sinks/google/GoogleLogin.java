@@ -5,17 +5,14 @@ import com.google.api.client.http.HttpTransport;
 import com.google.api.client.http.javanet.NetHttpTransport;
 import com.google.auth.Retryable;
 import com.google.auth.oauth2.AccessToken;
-import com.google.auth.oauth2.ExternalAccountCredentials;
+import com.google.auth.oauth2.ComputeEngineCredentials;
 import com.google.auth.oauth2.GoogleCredentials;
-import com.google.auth.oauth2.ServiceAccountCredentials;
-import com.google.gson.JsonParser;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.cloud.CloudTools;
 import io.tidemark.sinks.cloud.Http;
 import io.tidemark.sinks.cloud.Renewed;
-import io.tidemark.sinks.cloud.TokenService;
 import io.tidemark.sinks.proxy.HttpProxy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,7 +23,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Fetches access tokens for Google Cloud Storage. Only the configured way is tried: no chain of credentials asks a service that the user
+ * Fetches access tokens with Google's library. Only the configured way is tried: no chain of credentials asks a service that the user
  * has not named. Sources: Google's AIP-4112 (service account keys), AIP-4115 (metadata server) and AIP-4117 (external accounts).
  */
 final class GoogleLogin {
@@ -46,40 +42,36 @@ final class GoogleLogin {
     static @Nullable Renewed tokens(CloudSettings settings, CloudTools tools) {
         return switch (settings.login()) {
             case NONE -> null;
-            case METADATA -> {
-                Http http = tools.forMetadata();
-                yield new Renewed(Mono.defer(() -> ofMetadataServer(tools, http)), tools.clock());
-            }
-            case CREDENTIALS_FILE ->
-                new Renewed(Mono.fromSupplier(() -> ofFile(tools)).subscribeOn(tools.files()), tools.clock());
-            case ACCOUNT_KEY, SAS, WORKLOAD ->
+            case METADATA, CREDENTIALS_FILE ->
+                new Renewed(
+                        Mono.fromSupplier(() -> settings.login() == CloudSettings.Login.METADATA
+                                        ? ofMetadataServer(tools)
+                                        : ofFile(tools))
+                                .subscribeOn(tools.files()),
+                        tools.clock());
+            case ACCOUNT_KEY, SAS, WORKLOAD, SERVICE_PRINCIPAL ->
                 throw new IllegalArgumentException("Google has no login " + settings.login());
         };
     }
 
-    private static Mono<Renewed.Credential> ofMetadataServer(CloudTools tools, Http http) {
-        String host = tools.environment().getOrDefault("GCE_METADATA_HOST", "metadata.google.internal");
-        if (!host.matches("[A-Za-z0-9.-]+(:[0-9]{1,5})?")) {
-            throw new AccessRefused("GCE_METADATA_HOST is not of the form host[:port]", null);
+    private static Renewed.Credential ofMetadataServer(CloudTools tools) {
+        try {
+            return fetched(ComputeEngineCredentials.newBuilder()
+                    .setHttpTransportFactory(() -> transport(tools))
+                    .build());
+        } catch (IOException | RuntimeException e) {
+            throw new StoreUnavailable(
+                    "no access token from the metadata server: " + Http.printable(String.valueOf(e.getMessage()))
+                            + "\nHINT: attach a service account to this machine, or switch on Workload Identity Federation for the node pool",
+                    e);
         }
-        return TokenService.ask(
-                http,
-                HttpRequest.newBuilder(URI.create(
-                                "http://" + host + "/computeMetadata/v1/instance/service-accounts/default/token"))
-                        .header("Metadata-Flavor", "Google"),
-                "attach a service account to this machine, or switch on Workload Identity Federation for the node pool");
     }
 
-    /** Reads the file anew, and blocks until Google's library has exchanged it for a token. */
+    /** Reads the file anew. */
     private static Renewed.Credential ofFile(CloudTools tools) {
-        GoogleCredentials credentials = parsed(tools.secret().get(), transport(tools.proxy()));
+        GoogleCredentials credentials = parsed(tools.secret().get(), transport(tools));
         try {
-            AccessToken token = credentials.refreshAccessToken();
-            Duration life = token.getExpirationTime() == null
-                    ? Duration.ofMinutes(10)
-                    : Duration.ofMillis(
-                            token.getExpirationTime().getTime() - tools.clock().millis());
-            return new Renewed.Credential(token.getTokenValue(), life);
+            return fetched(credentials);
         } catch (IOException | RuntimeException e) {
             String said = "no access token for gcs.credentials: " + Http.printable(String.valueOf(e.getMessage()))
                     + (tools.proxy() == null ? "" : " (" + tools.proxy() + " is configured)");
@@ -92,15 +84,31 @@ final class GoogleLogin {
         }
     }
 
-    /** Token services use TLS. A request without TLS goes to the credential endpoint of this machine or pod, and so never to the proxy. */
-    private static HttpTransport transport(@Nullable HttpProxy proxy) {
-        return proxy == null
-                ? new NetHttpTransport()
-                : new NetHttpTransport.Builder()
-                        .setConnectionFactory(url -> url.getProtocol().equals("https")
-                                ? proxy.open(URI.create(url.toString()))
-                                : (HttpURLConnection) url.openConnection(Proxy.NO_PROXY))
-                        .build();
+    /** Blocks. */
+    private static Renewed.Credential fetched(GoogleCredentials credentials) throws IOException {
+        AccessToken token = credentials.refreshAccessToken();
+        return token.getExpirationTime() == null
+                ? new Renewed.Credential(token.getTokenValue(), Duration.ofMinutes(10))
+                : Renewed.Credential.until(
+                        token.getTokenValue(), token.getExpirationTime().toInstant());
+    }
+
+    /** Token services use TLS. A request without TLS goes to the credential endpoint of this machine or pod, and so never to a proxy. */
+    private static HttpTransport transport(CloudTools tools) {
+        HttpProxy proxy = tools.proxy();
+        // The library sees the variables of the process, but a program that embeds Tidemark may give others.
+        String usual = ComputeEngineCredentials.getMetadataServerUrl() + "/";
+        String host = tools.environment().get("GCE_METADATA_HOST");
+        return new NetHttpTransport.Builder()
+                .setConnectionFactory(url -> {
+                    URI address = URI.create(
+                            host == null ? url.toString() : url.toString().replace(usual, "http://" + host + "/"));
+                    if (!address.getScheme().equals("https")) {
+                        return (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
+                    }
+                    return proxy == null ? (HttpURLConnection) url.openConnection() : proxy.open(address);
+                })
+                .build();
     }
 
     private static boolean passes(Throwable error) {
@@ -118,26 +126,21 @@ final class GoogleLogin {
         return false;
     }
 
-    /** The errors of the parsers are not passed on, because they may quote the private key. */
-    @SuppressWarnings("UnusedException")
+    /**
+     * The errors of the parsers are not passed on, because they may quote the private key. Google warns of this method for files from
+     * strangers, but ours is the operator's own, and nobody else may write it.
+     */
+    @SuppressWarnings({"UnusedException", "deprecation"})
     private static GoogleCredentials parsed(String json, HttpTransport transport) {
         try (InputStream in = new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8))) {
-            return switch (JsonParser.parseString(json)
-                    .getAsJsonObject()
-                    .get("type")
-                    .getAsString()) {
-                case "service_account" ->
-                    ServiceAccountCredentials.fromStream(in, () -> transport)
-                            .createScoped(SCOPES)
-                            .createWithCustomRetryStrategy(false);
-                case "external_account" ->
-                    ExternalAccountCredentials.fromStream(in, () -> transport).createScoped(SCOPES);
-                default -> throw new IOException("another type");
-            };
+            return GoogleCredentials.fromStream(in, () -> transport)
+                    .createScoped(SCOPES)
+                    .createWithCustomRetryStrategy(false);
         } catch (IOException | RuntimeException e) {
             throw new AccessRefused(
-                    "gcs.credentials is not a complete Google credentials file of type service_account or external_account; nothing was sent"
-                            + "\nHINT: make one with gcloud iam service-accounts keys create, or gcloud iam workload-identity-pools create-cred-config",
+                    "gcs.credentials is not a complete credentials file of Google; nothing was sent"
+                            + "\nHINT: make one with gcloud iam service-accounts keys create, gcloud iam workload-identity-pools create-cred-config,"
+                            + " or gcloud auth application-default login",
                     null);
         }
     }

@@ -16,6 +16,7 @@ import io.tidemark.sinks.cloud.CloudConnection;
 import io.tidemark.sinks.cloud.CloudSettings.Login;
 import io.tidemark.sinks.cloud.CloudSettings.Vendor;
 import io.tidemark.sinks.testing.cloud.CloudClient;
+import io.tidemark.sinks.testing.cloud.LoopbackCertificate;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp.Call;
 import io.tidemark.sinks.testing.cloud.ScriptedHttp.Reply;
@@ -33,7 +34,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,11 +56,27 @@ final class AzureBlobsTest {
             .with("Last-Modified", TIME)
             .with("x-ms-blob-type", "BlockBlob");
 
+    private static SSLContext usualTls;
+    private static LoopbackCertificate loopback;
+
     private final ScriptedHttp server = new ScriptedHttp(call -> error(404, "BlobNotFound"));
     private final AtomicInteger issued = new AtomicInteger();
-    private final ScriptedHttp tokens = new ScriptedHttp(call -> token());
+    private final ScriptedHttp tokens = new ScriptedHttp(call -> token(3600), loopback.tls());
     private final CloudClient client = new CloudClient(server.endpoint());
     private final ObjectStore store = opened(Login.ACCOUNT_KEY).store("prod");
+
+    /** Azure's library sends secrets over TLS only. */
+    @BeforeAll
+    static void trustLoopback(@TempDir Path directory) throws Exception {
+        usualTls = SSLContext.getDefault();
+        loopback = LoopbackCertificate.madeIn(directory);
+        SSLContext.setDefault(loopback.tls());
+    }
+
+    @AfterAll
+    static void trustAsBefore() {
+        SSLContext.setDefault(usualTls);
+    }
 
     @AfterEach
     void stop() {
@@ -91,8 +111,17 @@ final class AzureBlobsTest {
                 .with("x-ms-request-id", "1");
     }
 
-    private Reply token() {
-        return Reply.of(200, "{\"access_token\": \"t" + issued.incrementAndGet() + "\", \"expires_in\": \"3600\"}");
+    /** The library keeps a managed identity's token for the whole process, and so for other tests, unless it ends within five minutes. */
+    private Reply token(int seconds) {
+        return Reply.of(
+                200, """
+            {"access_token": "t%d", "expires_in": 3600, "expires_on": "%d"}""".formatted(issued.incrementAndGet(), Instant.now().getEpochSecond() + seconds));
+    }
+
+    private ObjectStore ofServicePrincipal() {
+        client.environment.putAll(
+                Map.of("AZURE_CLIENT_ID", "client", "AZURE_TENANT_ID", "tenant", "AZURE_CLIENT_SECRET", "hidden"));
+        return opened(Login.SERVICE_PRINCIPAL).store("prod");
     }
 
     private String requestOf(ObjectStore other) {
@@ -268,7 +297,7 @@ final class AzureBlobsTest {
 
         Files.writeString(pods, "second");
         client.later.set(Duration.ofMinutes(31));
-        tokens.then(call -> call.text().endsWith("client_assertion=second") ? token() : Reply.of(400, "{}"));
+        tokens.then(call -> call.text().contains("client_assertion=second") ? token(3600) : Reply.of(400, "{}"));
         assertThat(requestOf(workload)).endsWith("Bearer t2");
         assertThat(tokens.calls()).containsOnly("POST /tenant/oauth2/v2.0/token");
     }
@@ -277,7 +306,7 @@ final class AzureBlobsTest {
     void managedIdentity_asksTheMetadataService() {
         ObjectStore managed = opened(Login.METADATA).store("prod");
         tokens.then(Reply.of(400, "{\"error_description\": \"Identity not found\"}"))
-                .then(call -> call.header("Metadata").equals("true") ? token() : Reply.of(400, ""));
+                .then(call -> call.header("Metadata").equals("true") ? token(200) : Reply.of(400, ""));
 
         assertThatThrownBy(() -> requestOf(managed))
                 .isInstanceOf(AccessRefused.class)
@@ -305,29 +334,73 @@ final class AzureBlobsTest {
     @Test
     void cachedToken_endsAtExpiresOn_althoughExpiresInIsLater() {
         ObjectStore managed = opened(Login.METADATA).store("prod");
-        long soon = Instant.now().plusSeconds(300).getEpochSecond();
-        tokens.then(Reply.of(
-                200, "{\"access_token\": \"cached\", \"expires_in\": \"3599\", \"expires_on\": \"" + soon + "\"}"));
-        assertThat(requestOf(managed)).endsWith("Bearer cached");
-
-        client.later.set(Duration.ofSeconds(301));
+        tokens.then(token(200), token(200));
 
         assertThat(requestOf(managed)).endsWith("Bearer t1");
+        client.later.set(Duration.ofSeconds(201));
+        assertThat(requestOf(managed)).endsWith("Bearer t2");
+    }
+
+    @Test
+    void servicePrincipal_sendsItsSecret_andFailuresSayWhetherARetryHelps() {
+        ObjectStore principal = ofServicePrincipal();
+        tokens.then(
+                        Reply.of(401, "{\"error\": \"invalid_client\"}"),
+                        Reply.of(503, ""),
+                        Reply.of(200, "{\"access_token\": \"cut"))
+                .then(call -> call.text().contains("client_secret=hidden") ? token(3600) : Reply.of(400, "{}"));
+
+        assertThatThrownBy(() -> requestOf(principal))
+                .isInstanceOf(AccessRefused.class)
+                .hasMessageContaining("invalid_client");
+        assertThatThrownBy(() -> requestOf(principal))
+                .isInstanceOf(StoreUnavailable.class)
+                .hasMessageContaining("503");
+        assertThatThrownBy(() -> requestOf(principal))
+                .isInstanceOf(StoreUnavailable.class)
+                .hasMessageNotContaining("cut")
+                .hasNoCause();
+        assertThat(requestOf(principal)).endsWith("Bearer t1");
+        assertThat(tokens.calls()).as("nothing is repeated here").hasSize(4);
+    }
+
+    @Test
+    void servicePrincipal_withACertificate_signsAnAssertion(@TempDir Path directory) throws Exception {
+        LoopbackCertificate own = LoopbackCertificate.madeIn(directory, "RSA");
+        Path pem = Files.writeString(directory.resolve("both.pem"), own.keyPem() + own.certificatePem());
+        ObjectStore principal = ofServicePrincipal();
+        client.environment.remove("AZURE_CLIENT_SECRET");
+        client.environment.put("AZURE_CLIENT_CERTIFICATE_PATH", pem.toString());
+        tokens.then(call -> call.text().contains("client_assertion=ey") ? token(3600) : Reply.of(400, "{}"));
+
+        assertThat(requestOf(principal)).endsWith("Bearer t1");
+    }
+
+    @Test
+    void authorityWithoutTls_getsNoSecret() {
+        ObjectStore principal = ofServicePrincipal();
+        client.tokensAt(server.endpoint());
+
+        assertThatThrownBy(() -> requestOf(principal))
+                .isInstanceOf(AccessRefused.class)
+                .hasMessageContaining("https");
+        assertThat(server.calls()).isEmpty();
     }
 
     @Test
     void refusedToken_isReplaced_andTheRequestIsSentOnceMoreWithItsBody() {
-        ObjectStore managed = opened(Login.METADATA).store("prod");
+        ObjectStore principal = ofServicePrincipal();
         Reply refused = error(401, "InvalidAuthenticationInfo");
         server.then(refused).then(call -> call.body().length == 3 ? CREATED : error(400, "Md5Mismatch"));
-        assertThat(managed.putIfAbsent(NAME, ObjectBody.of(new byte[] {1, 2, 3}))
+        assertThat(principal
+                        .putIfAbsent(NAME, ObjectBody.of(new byte[] {1, 2, 3}))
                         .block())
                 .isEqualTo(PutOutcome.CREATED);
         assertThat(server.calls().get(1)).endsWith("Bearer t2");
 
         server.then(refused, refused);
 
-        assertThatThrownBy(() -> managed.stat(NAME).block()).isInstanceOf(AccessRefused.class);
+        assertThatThrownBy(() -> principal.stat(NAME).block()).isInstanceOf(AccessRefused.class);
         assertThat(server.calls()).hasSize(4);
     }
 

@@ -338,6 +338,17 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
+    void loginOfGcloud_isExchangedWithItsRefreshToken() {
+        ObjectStore store = opened(Login.CREDENTIALS_FILE);
+        client.secret.set("""
+            {"type": "external_account_authorized_user", "audience": "pool", "refresh_token": "mine", "client_id": "1",
+             "client_secret": "2", "token_url": "%s/v1/oauthtoken"}""".formatted(tokens.endpoint()));
+        tokens.then(call -> call.text().contains("refresh_token=mine") ? token() : Reply.of(400, "{}"));
+
+        assertThat(tokenUsedBy(store)).isEqualTo("t1");
+    }
+
+    @Test
     void certificate_mustBeTrusted(@TempDir Path directory) throws Exception {
         LoopbackCertificate loopback = LoopbackCertificate.madeIn(directory);
         try (ScriptedHttp secure = new ScriptedHttp(service, loopback.tls())) {

@@ -19,13 +19,17 @@ import javax.net.ssl.TrustManagerFactory;
  */
 public record LoopbackCertificate(X509Certificate certificate, Key key, SSLContext tls) {
     public static LoopbackCertificate madeIn(Path directory) throws Exception {
+        return madeIn(directory, "EC");
+    }
+
+    public static LoopbackCertificate madeIn(Path directory, String algorithm) throws Exception {
         Path file = directory.resolve("loopback.p12");
         String password = "of-a-test";
         Process keytool = new ProcessBuilder(
                         System.getProperty("java.home") + "/bin/keytool",
                         "-genkeypair",
                         "-keyalg",
-                        "EC",
+                        algorithm,
                         "-alias",
                         "own",
                         "-dname",

@@ -40,6 +40,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                 .setLevel(Level.OFF);
         // Azure's SDK logs each error before it passes it on, also that an object is absent.
         logs.getLogger("com.azure").setLevel(Level.OFF);
+        logs.getLogger("com.microsoft.aad").setLevel(Level.OFF);
         // MINA SSHD logs each lost connection, which the store reports itself.
         logs.getLogger("org.apache.sshd").setLevel(Level.OFF);
         // On a host without a network card, Netty warns that it takes random bytes for the names of its channels.

@@ -68,16 +68,16 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
             "file:/etc/tidemark/azure.sas");
     static final Setting<String> AZURE_IDENTITY = new Setting<>(
             "repository.*.azure.identity",
-            words("workload", "managed"),
+            words("workload", "managed", "environment"),
             Disclosure.OPEN,
-            "An identity of the platform instead of a secret: `workload` for Workload ID on Kubernetes, `managed` for the managed"
-                    + " identity of a virtual machine.",
+            "An identity instead of the account's secrets: `workload` for Workload ID on Kubernetes, `managed` for the managed identity"
+                    + " of a machine or a container app, `environment` for a service principal that Azure's usual variables name.",
             "workload");
     static final Setting<String> AZURE_CLIENT_ID = new Setting<>(
             "repository.*.azure.client-id",
             new SettingType.Token("the client ID of an identity"),
             Disclosure.OPEN,
-            "Which identity is used. Without it, the one that AZURE_CLIENT_ID names (`workload`), or the machine's own (`managed`).",
+            "Which identity is used. Without it, the one that AZURE_CLIENT_ID names, or the machine's own (`managed`).",
             "00001111-aaaa-2222-bbbb-3333cccc4444");
     static final Setting<String> AZURE_TIER = new Setting<>(
             "repository.*.azure.access-tier",
@@ -123,7 +123,7 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
             "repository.*.gcs.credentials",
             new SecretReference.Text(),
             Disclosure.NOT_IN_ERRORS,
-            "Where Google's JSON credentials are: the key of a service account, or the configuration of workload identity federation. It"
+            "Where Google's JSON credentials are: the key of a service account, the configuration of workload identity federation, or the login of gcloud. It"
                     + " is read again for each new access token.",
             "file:/etc/tidemark/gcs.json");
     static final Setting<String> GCS_IDENTITY = new Setting<>(
@@ -187,9 +187,12 @@ record AzureAndGoogleSettings(SettingValues values, String name) {
         if (clientId != null && (key != null || sas != null)) {
             fault(AZURE_CLIENT_ID, "is for identity only");
         }
-        Login login = key != null
-                ? Login.ACCOUNT_KEY
-                : sas != null ? Login.SAS : "managed".equals(identity) ? Login.METADATA : Login.WORKLOAD;
+        Login login = switch (String.valueOf(identity)) {
+            case "workload" -> Login.WORKLOAD;
+            case "managed" -> Login.METADATA;
+            case "environment" -> Login.SERVICE_PRINCIPAL;
+            default -> key == null ? Login.SAS : Login.ACCOUNT_KEY;
+        };
         CloudSettings settings = new CloudSettings(
                 Vendor.AZURE,
                 account.orElse(""),

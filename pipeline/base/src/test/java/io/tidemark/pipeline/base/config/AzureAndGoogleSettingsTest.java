@@ -42,6 +42,8 @@ final class AzureAndGoogleSettingsTest {
         assertThat(read(AZURE + "azure.identity=managed").settings())
                 .returns("https://shop.blob.core.windows.net", CloudSettings::address)
                 .returns(Login.METADATA, CloudSettings::login);
+        assertThat(read(AZURE + "azure.identity=environment").settings().login())
+                .isEqualTo(Login.SERVICE_PRINCIPAL);
         assertThat(read(AZURE + "azure.identity=workload").settings().login()).isEqualTo(Login.WORKLOAD);
         assertThat(read(AZURE + "azure.sas=env:SAS").settings().login()).isEqualTo(Login.SAS);
         assertThat(read("gcs.bucket=backups gcs.identity=metadata").settings())

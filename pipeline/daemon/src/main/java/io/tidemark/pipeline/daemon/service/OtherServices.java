@@ -115,7 +115,7 @@ public final class OtherServices implements Disposable {
             return switch (cloud.settings().login()) {
                 case ACCOUNT_KEY, SAS, NONE -> true;
                 // Google's file may name variables or a program as the source of its token.
-                case WORKLOAD, METADATA, CREDENTIALS_FILE -> false;
+                case WORKLOAD, SERVICE_PRINCIPAL, METADATA, CREDENTIALS_FILE -> false;
             };
         }
         return place instanceof RepositoryPlace.Directory

@@ -156,15 +156,16 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
 
     private void azureIdentity(ToolSetting about) {
         Optional<ToolSetting> federated = settings.take("AZURE_FEDERATED_TOKEN_FILE");
-        target.set(key("azure.identity"), federated.orElse(about), federated.isPresent() ? "workload" : "managed");
-        Optional<ToolSetting> clientSecret = settings.take("AZURE_CLIENT_SECRET");
-        clientSecret.ifPresent(one -> target.remark(
-                one,
-                "belongs to a service principal, which Tidemark cannot use: give the machine a managed identity, or set "
-                        + key("azure.sas")));
-        settings.take("AZURE_CLIENT_ID")
-                .filter(one -> clientSecret.isEmpty())
-                .ifPresent(one -> target.set(key("azure.client-id"), one));
+        Optional<ToolSetting> principal = settings.takeFirst("AZURE_CLIENT_SECRET", "AZURE_CLIENT_CERTIFICATE_PATH");
+        target.set(
+                key("azure.identity"),
+                federated.orElse(about),
+                federated.isPresent() ? "workload" : principal.isPresent() ? "environment" : "managed");
+        principal.ifPresent(
+                one -> target.remark(
+                        one,
+                        "belongs to a service principal: give this variable and AZURE_TENANT_ID to Tidemark's service and to PostgreSQL"));
+        settings.take("AZURE_CLIENT_ID").ifPresent(one -> target.set(key("azure.client-id"), one));
     }
 
     /** @param prefix {@code gs://bucket/path} */

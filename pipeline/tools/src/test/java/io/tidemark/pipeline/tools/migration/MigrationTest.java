@@ -242,6 +242,30 @@ final class MigrationTest {
     }
 
     @Test
+    void fileInLatin1_isRead_unlessAValueHasSuchAByte() throws IOException {
+        Path file = directory.resolve("saved");
+        Migration migration = new Migration(directory.resolve("tidemark.yaml"), null, PUSH);
+        String text = "# f\u00fcr uns\n[global]\nrepo1-path=/b%sro\n[shop]\npg1-path=/srv/shop\n";
+
+        Files.writeString(file, text.formatted("ue"), StandardCharsets.ISO_8859_1);
+        assertThat(settings(migration.of(List.of(file), Map.of())).values())
+                .anyMatch(value -> value.startsWith("/buero"));
+
+        Files.writeString(file, text.formatted("\u00fc"), StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> migration.of(List.of(file), Map.of()))
+                .hasMessageContaining("saved:3: repo1-path has bytes that are not UTF-8");
+    }
+
+    @Test
+    void servicePrincipalOfAzure_becomesTheIdentityOfTheEnvironment() throws IOException {
+        MigrationResult result = migrated("WALG_AZ_PREFIX=azure://postgres/shop\nAZURE_STORAGE_ACCOUNT=shopbackups\n"
+                + "AZURE_CLIENT_ID=app\nAZURE_CLIENT_SECRET=secretOfTheFile\n");
+
+        assertThat(settings(result)).containsValues("environment", "app");
+        assertThat(result.toString()).contains("service principal").doesNotContain("secretOfTheFile");
+    }
+
+    @Test
     void directoryOfEnvdir_isRead() throws IOException {
         Path env = Files.createDirectory(directory.resolve("env"));
         Files.writeString(env.resolve("WALG_S3_PREFIX"), "s3://bucket/spilo/shop/wal\n");
