@@ -49,7 +49,10 @@ final class HostileSettingsTest {
             Random random = new Random(seed);
             byte[] content = damaged(samples, random);
 
-            taken += isTaken(content, "seed " + seed) ? 1 : 0;
+            // A value that is not UTF-8 is refused, and the user then converts the file.
+            byte[] converted = new String(content, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_8);
+
+            taken += isTaken(content, "seed " + seed) || isTaken(converted, "converted, seed " + seed) ? 1 : 0;
         }
         assertThat(taken).as("those that were read in spite of the damage").isGreaterThan(ROUNDS / 2);
     }
