@@ -100,6 +100,7 @@ final class TinkKeyset {
         }
     }
 
+    @SuppressWarnings("UnusedException") // the JDK's exception quotes a character of the key
     private static byte[] decoded(String value) {
         try {
             return Base64.getDecoder().decode(value);
