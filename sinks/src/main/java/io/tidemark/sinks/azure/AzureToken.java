@@ -22,6 +22,7 @@ import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.cloud.CloudTools;
 import io.tidemark.sinks.cloud.Http;
 import io.tidemark.sinks.cloud.Renewed;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +37,7 @@ final class AzureToken implements HttpClient {
 
     private final CloudSettings settings;
     private final Map<String, String> environment;
+    private final Clock clock;
     private final Http http;
 
     /** What to report if the library fails after its last request. Its own message may quote a token. */
@@ -44,6 +46,7 @@ final class AzureToken implements HttpClient {
     AzureToken(CloudSettings settings, CloudTools tools, Http http) {
         this.settings = settings;
         this.environment = tools.environment();
+        this.clock = tools.clock();
         this.http = http;
     }
 
@@ -52,7 +55,7 @@ final class AzureToken implements HttpClient {
         return Mono.defer(() -> credential()
                         .getToken(new TokenRequestContext().addScopes("https://storage.azure.com/.default")))
                 .map(token -> Renewed.Credential.until(
-                        token.getToken(), token.getExpiresAt().toInstant()))
+                        token.getToken(), token.getExpiresAt().toInstant(), clock))
                 .onErrorMap(error -> Objects.requireNonNullElseGet(
                         failure,
                         () -> new AccessRefused(

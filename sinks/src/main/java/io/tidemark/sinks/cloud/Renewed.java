@@ -27,12 +27,12 @@ public final class Renewed {
 
     /** @param life how long it is valid from now */
     public record Credential(String value, Duration life) {
-        /** @param end by the system's clock, which the libraries of Azure and Google use */
-        public static Credential until(String value, Instant end) {
+        /** @throws IllegalArgumentException if no header can carry the token */
+        public static Credential until(String value, Instant end, Clock clock) {
             if (!value.matches("[!-~]+")) {
                 throw new IllegalArgumentException("the answer has no token");
             }
-            return new Credential(value, Duration.between(Clock.systemUTC().instant(), end));
+            return new Credential(value, Duration.between(clock.instant(), end));
         }
 
         @Override

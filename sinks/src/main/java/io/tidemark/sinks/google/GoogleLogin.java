@@ -24,6 +24,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +57,11 @@ final class GoogleLogin {
 
     private static Renewed.Credential ofMetadataServer(CloudTools tools) {
         try {
-            return fetched(ComputeEngineCredentials.newBuilder()
-                    .setHttpTransportFactory(() -> transport(tools))
-                    .build());
+            return fetched(
+                    tools.clock(),
+                    ComputeEngineCredentials.newBuilder()
+                            .setHttpTransportFactory(() -> transport(tools))
+                            .build());
         } catch (IOException | RuntimeException e) {
             throw new StoreUnavailable(
                     "no access token from the metadata server: " + Http.printable(String.valueOf(e.getMessage()))
@@ -71,7 +74,7 @@ final class GoogleLogin {
     private static Renewed.Credential ofFile(CloudTools tools) {
         GoogleCredentials credentials = parsed(tools.secret().get(), transport(tools));
         try {
-            return fetched(credentials);
+            return fetched(tools.clock(), credentials);
         } catch (IOException | RuntimeException e) {
             String said = "no access token for gcs.credentials: " + Http.printable(String.valueOf(e.getMessage()))
                     + (tools.proxy() == null ? "" : " (" + tools.proxy() + " is configured)");
@@ -85,12 +88,12 @@ final class GoogleLogin {
     }
 
     /** Blocks. */
-    private static Renewed.Credential fetched(GoogleCredentials credentials) throws IOException {
+    private static Renewed.Credential fetched(Clock clock, GoogleCredentials credentials) throws IOException {
         AccessToken token = credentials.refreshAccessToken();
         return token.getExpirationTime() == null
                 ? new Renewed.Credential(token.getTokenValue(), Duration.ofMinutes(10))
                 : Renewed.Credential.until(
-                        token.getTokenValue(), token.getExpirationTime().toInstant());
+                        token.getTokenValue(), token.getExpirationTime().toInstant(), clock);
     }
 
     /** Token services use TLS. A request without TLS goes to the credential endpoint of this machine or pod, and so never to a proxy. */

@@ -73,11 +73,13 @@ final class GoogleBucketTest extends CloudContract {
         return client.open(Vendor.GOOGLE, login, "bucket").store("prod");
     }
 
+    /** The token ends in an hour by the client's clock. The library counts from the system's clock. */
     private Reply token() {
         return Reply.of(
                         200,
                         "{\"access_token\": \"t" + issued.incrementAndGet()
-                                + "\", \"expires_in\": 3600, \"token_type\": \"Bearer\","
+                                + "\", \"expires_in\": "
+                                + (3600 + client.later.get().toSeconds()) + ", \"token_type\": \"Bearer\","
                                 + " \"issued_token_type\": \"urn:ietf:params:oauth:token-type:access_token\"}")
                 .with("Content-Type", "application/json");
     }
