@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
  * <p>Source: RFC 7468; RFC 1421 for the headers of keys that old versions of OpenSSL have encrypted.
  */
 public final class PemText {
-    /** A whole block, a comment, or the marker of a block that is not whole. */
+    /** A whole block, a comment, or the marker of a block that is not whole. Zeros between its dashes are UTF-16 without a mark. */
     private static final Pattern PART = Pattern.compile(
             "-----BEGIN (?<label>[^-\r\n]+)-----\\s*+(?<headers>(?:[\\w-]+:.*\\s*+){0,8})(?<body>[A-Za-z0-9+/=\\s]*+)-----END \\k<label>-----"
                     + "|^[ \t\ufeff]*#.*"
-                    + "|(?<damaged>-----BEGIN |\\b(?:BEGIN|END) [A-Z0-9 ]{0,20}(?:CERTIFICATE|PRIVATE KEY))",
+                    + "|(?<damaged>-----BEGIN |(?:-\\x00){4}|\\b(?:BEGIN|END) [A-Z0-9 ]{0,20}(?:CERTIFICATE|PRIVATE KEY))",
             Pattern.MULTILINE);
 
     private PemText() {}
@@ -87,6 +87,6 @@ public final class PemText {
     private static UnusableFile damaged(int line) {
         return new UnusableFile(
                 "the PEM block at line " + line + " is truncated, or has a character that does not belong there",
-                "copy the block again, with its first and its last line, or write the file again with openssl");
+                "copy the block again, with its first and its last line, and save the file as UTF-8");
     }
 }

@@ -109,7 +109,7 @@ record Credentials(List<X509Certificate> certificates, List<PrivateKey> keys) {
         if (blocks.isEmpty()) {
             throw new UnusableFile(
                     "it is neither PEM nor DER nor PKCS#12",
-                    "convert it with openssl x509 or openssl pkey; save PEM as UTF-8");
+                    "convert it with openssl x509 or openssl pkey");
         }
         for (PemText.Block block : blocks) {
             if (block.isCertificate() || block.isBundle()) {

@@ -121,6 +121,7 @@ final class PemAsSavedTest {
                 second.replace("-----END CERTIFICATE-----\n", "") + first,
                 second.replace("-----END CERTIFICATE-----", "-----END CERT"),
                 "-----BEGIN CERT",
+                new String(second.getBytes(UTF_16LE), UTF_8),
                 second.substring(0, 90) + "\u00a0" + second.substring(90),
                 second.substring(0, 200) + second.substring(211),
                 "> " + second.replace("\n", "\n> "));
