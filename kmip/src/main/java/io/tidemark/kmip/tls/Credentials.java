@@ -108,8 +108,7 @@ record Credentials(List<X509Certificate> certificates, List<PrivateKey> keys) {
         List<PemText.Block> blocks = PemText.blocks(content);
         if (blocks.isEmpty()) {
             throw new UnusableFile(
-                    "it is neither PEM nor DER nor PKCS#12",
-                    "convert it with openssl x509 or openssl pkey");
+                    "it is neither PEM nor DER nor PKCS#12", "convert it with openssl x509 or openssl pkey");
         }
         for (PemText.Block block : blocks) {
             if (block.isCertificate() || block.isBundle()) {
