@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +17,7 @@ final class ReleasedBranchesTest {
     private final ReleasedRepository released;
 
     ReleasedBranchesTest(@TempDir Path directory) throws IOException {
-        released = new ReleasedRepository(directory, "65ff78c-branches", Instant.parse("2027-01-05T18:00:00Z"));
+        released = new ReleasedRepository(directory, "65ff78c-branches");
     }
 
     @Test

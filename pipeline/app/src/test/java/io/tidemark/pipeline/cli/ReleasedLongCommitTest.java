@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.pipeline.demo.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,8 +32,7 @@ final class ReleasedLongCommitTest {
     void commands_knowTheCommit_withTheIndexAndWithoutIt(String command, String expected) throws IOException {
         for (String index : new String[] {"kept", "removed"}) {
             Path place = directory.resolve(index);
-            ReleasedRepository released =
-                    new ReleasedRepository(place, "65ff78c", Instant.parse("2027-01-05T18:00:00Z"));
+            ReleasedRepository released = new ReleasedRepository(place, "65ff78c");
             if (index.equals("removed")) {
                 ScratchDirectory.delete(place.resolve("main/shop/index/log"));
             }

@@ -52,4 +52,9 @@ final class ReleasedOwnerTest {
                     .isFalse();
         }
     }
+
+    @Test
+    void repository_isSound(@TempDir Path directory) throws IOException {
+        new ReleasedRepository(directory, "65ff78c-owner").run(0, "verify");
+    }
 }

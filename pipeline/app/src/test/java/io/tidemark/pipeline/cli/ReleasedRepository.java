@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -25,16 +26,21 @@ final class ReleasedRepository {
     private static final Instant WRITTEN = Instant.parse("2026-12-26T08:00:00Z");
     private static final Instant NOW = Instant.parse("2026-12-26T12:00:00Z");
 
+    /** The clocks for the repositories that were written after {@link #NOW}. */
+    private static final Map<String, Instant> LATER = Map.of(
+            "65ff78c",
+            Instant.parse("2027-01-05T18:00:00Z"),
+            "65ff78c-branches",
+            Instant.parse("2027-01-05T18:00:00Z"),
+            "6263415",
+            Instant.parse("2027-01-08T16:00:00Z"));
+
     final TestCommands commands;
-    private final Path directory;
+    final Path directory;
 
     ReleasedRepository(Path directory, String release) throws IOException {
-        this(directory, release, NOW);
-    }
-
-    ReleasedRepository(Path directory, String release, Instant now) throws IOException {
         this.directory = directory;
-        this.commands = new TestCommands(directory, Clock.fixed(now, ZoneOffset.UTC));
+        this.commands = new TestCommands(directory, Clock.fixed(LATER.getOrDefault(release, NOW), ZoneOffset.UTC));
         install(RELEASED.resolve(release));
     }
 
@@ -50,7 +56,7 @@ final class ReleasedRepository {
                 PosixFilePermissions.fromString("rw-------"));
         Files.writeString(directory.resolve("tidemark.yaml"), """
                 cluster:
-                  shop: { node: db2 }
+                  shop: { node: db2, connection: "host=%1$s" }
                 repository:
                   main: { directory: %1$s/main }
                 keys:
